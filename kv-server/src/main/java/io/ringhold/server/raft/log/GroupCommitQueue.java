@@ -90,7 +90,7 @@ public final class GroupCommitQueue implements AutoCloseable {
   private int awaited;
 
   /// The number of queued commands that write nothing. They add no work, so they join the next
-  /// entry however full the queue is. Otherwise a snapshot would need room in all shards at once.
+  /// entry even if the queue is full. Otherwise a cluster snapshot would need room in all queues.
   private int empty;
 
   private long firstAwaitedAtNanos;
@@ -110,7 +110,7 @@ public final class GroupCommitQueue implements AutoCloseable {
   /// The time before which backpressure holds back the next entry.
   private volatile long pausedUntilNanos = System.nanoTime();
 
-  /// The newest lease renewal. While it is queued, backpressure is ignored, or the lease could end.
+  /// The newest lease renewal. While it is queued, entries skip backpressure, lest the lease end.
   private @Nullable Waiting renewal;
 
   /// @param log makes one entry of the commands, and gives it to a [Proposer]
@@ -201,9 +201,9 @@ public final class GroupCommitQueue implements AutoCloseable {
     }
   }
 
-  /// Whether to refuse a write because the oldest queued command has waited over half of the time
-  /// that this write has left. It is false if no entry was applied during that wait, as the shard
-  /// may have lost its majority instead. It is false for a lease renewal, or the lease could end.
+  /// Whether to refuse a write because the queue is held up, and its oldest command has waited over
+  /// half of the time that this write has left. It is false if no entry was applied in that wait,
+  /// as the shard may have lost its majority instead, and for a lease renewal, lest the lease end.
   private boolean wouldBeLate(Waiting next) {
     Waiting first = queue.peekFirst();
     return first != null
@@ -409,8 +409,9 @@ public final class GroupCommitQueue implements AutoCloseable {
     }
   }
 
-  /// Pauses proposals until [#release], or until the [ProposalPause] ends by itself. Returns when
-  /// no entry is in flight, or when the pause has ended.
+  /// Waits out any cool-down, then pauses proposals until `holder` calls [#release] or the pause
+  /// has lasted `longest`, unless other holders still need it. Returns when no entry is in flight,
+  /// or when the pause has ended.
   public void hold(Object holder, Duration longest) throws InterruptedException {
     lock.lock();
     try {

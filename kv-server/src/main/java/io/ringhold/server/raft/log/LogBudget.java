@@ -2,9 +2,9 @@ package io.ringhold.server.raft.log;
 
 /// An amount of Raft log. Its bytes take disk space, and its entries take heap.
 public record LogBudget(long bytes, long entries) {
-  /// Returns how much one replica's log may hold if this is the budget of its node. The replica may
-  /// use all that the others leave, and always gets an equal share. So a log that has borrowed room
-  /// is truncated when the others grow.
+  /// Returns how much one replica's log may hold if this is the budget of its node: all that the
+  /// other logs leave, but at least an equal share and [LogLimits#BYTES_MIN]. So a log that has
+  /// more than its share is truncated when the others grow.
   ///
   /// @param others what the logs of the node's other replicas hold now
   public LogBudget shareOfOne(LogBudget others, int replicas) {

@@ -212,7 +212,8 @@ public record LogDirectories(Path served, Path parked) {
     Files.deleteIfExists(parked.resolve(group.toString()).resolve("in_use.lock"));
   }
 
-  /// Repairs a group's term and vote file, which Ratis 3.3.0 leaves empty on a full disk.
+  /// Rewrites a group's term and vote file if it names no term, as Ratis 3.3.0 leaves it empty on a
+  /// full disk. The file gets no vote, and a term that is at least the current time in ms.
   ///
   /// The last vote is then unknown, so the next one must be in a term that no election can have
   /// reached. An election takes over a millisecond, so the time in ms since 1970 is such a term.

@@ -21,8 +21,8 @@ public record LogLimits(LongSupplier spareDiskBytes, long entries) {
     return heapBytes / HEAP_SHARE / HEAP_BYTES_PER_ENTRY;
   }
 
-  /// Returns the budget of all logs: half of the space that would be spare without them. The other
-  /// half is for tables, which grow meanwhile.
+  /// Returns the budget of all logs: the configured `entries`, and half of the disk space that
+  /// would be spare without the logs. The other half is for tables, which grow meanwhile.
   ///
   /// @param logBytes the current size of all logs
   public LogBudget budget(long logBytes) {

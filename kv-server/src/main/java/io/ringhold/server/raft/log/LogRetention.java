@@ -69,7 +69,7 @@ public record LogRetention(
     return deletesMore ? new Truncation(allowed, isLacked(allowed) ? limit : null) : truncation;
   }
 
-  /// Whether a replica that the log still reaches may lack the entry at this index.
+  /// Whether a peer that can still catch up from this log may lack the entry at this index.
   private boolean isLacked(long entryIndex) {
     return Stream.concat(peerIndexes.stream(), holds.stream())
         .anyMatch(index -> index < entryIndex && (index <= 0 || reaches(firstIndex, index)));

@@ -23,8 +23,8 @@ public record LogSizes(List<Segment> segments) {
         .orElse(-1);
   }
 
-  /// Returns the last index of the segment at which the sizes, added up from the oldest, reach this
-  /// many bytes. Returns [Long#MAX_VALUE] if the log is smaller.
+  /// Adds up the segment sizes from the oldest, and returns the last index of the segment at which
+  /// they reach `bytes`. Returns [Long#MAX_VALUE] if that is the open segment or they never do.
   public long lastIndexWithin(long bytes) {
     long sum = 0;
     for (Segment segment : segments) {

@@ -20,7 +20,7 @@ final class ProposalPause {
     until = now;
   }
 
-  /// Returns the time until the pause ends, or 0 if the queue may propose.
+  /// Returns the nanoseconds until the pause ends, or 0 if there is none.
   long left(long now) {
     return Math.max(0, until - now);
   }
@@ -30,8 +30,8 @@ final class ProposalPause {
     return left(now) > 0 ? 0 : Math.max(0, until + (until - since) - now);
   }
 
-  /// Begins a pause, or joins the running one. `longest` counts from the beginning of the pause, so
-  /// that a stream of holders cannot prolong it.
+  /// Begins a pause, or joins the running one, which then lasts for the largest `longest` of its
+  /// holders. That counts from the pause's start, so that a stream of holders cannot prolong it.
   void join(Object holder, Duration longest, long now) {
     if (left(now) == 0) {
       holders.clear();

@@ -85,8 +85,8 @@ public final class ShardStateMachine extends BaseStateMachine
   private final Appenders appenders = new Appenders();
   private final CompletableFuture<Void> closed = new CompletableFuture<>();
 
-  /// Whether an entry could not be applied. The replica then closes and skips all later entries. It
-  /// must not throw: Ratis 3.3.0 would never finish closing a group that is closing already.
+  /// Whether an entry could not be applied. The replica then closes and skips all later entries.
+  /// Applying must not throw instead: Ratis 3.3.0 would never finish a close that has begun.
   private boolean failed;
 
   private volatile @Nullable Halt halt;
@@ -99,8 +99,9 @@ public final class ShardStateMachine extends BaseStateMachine
 
   /// Is called when the leader reports that its log begins after this replica's last known entry.
   public interface CatchUpHandler {
-    /// @param answer is completed with null when there is nothing to install. It never gets a
-    ///   position, because Ratis would continue the log from there, although the log may be longer
+    /// Starts to fetch the shard from `leader`, unless all entries before `firstIndex` are applied.
+    /// `answer` gets null if no fetch is needed, fails if the fetch fails, and else stays open. It
+    /// never gets a position: Ratis would continue the log from there, though it may be longer.
     void catchUp(String leader, long firstIndex, CompletableFuture<TermIndex> answer);
   }
 
@@ -361,8 +362,8 @@ public final class ShardStateMachine extends BaseStateMachine
     }
   }
 
-  /// Tells Ratis how far the flushed tables reach. It returns no index, because Ratis would
-  /// truncate the log there; [#truncateLog] does that instead.
+  /// Flushes if that was requested, and tells Ratis how far the flushed tables reach. It always
+  /// returns -1, because Ratis would truncate the log at a real index; [#truncateLog] does that.
   @Override
   public long takeSnapshot() {
     writing.lock();
@@ -403,10 +404,10 @@ public final class ShardStateMachine extends BaseStateMachine
     truncatedIndex = index;
   }
 
-  /// Tells Ratis how far the flushed tables reach, for a replica that is not a voter yet, of which
-  /// Ratis 3.3.0 takes no snapshot. A leader whose log begins after those tables would otherwise
-  /// offer it a snapshot for ever, although it has applied enough. The call does nothing while an
-  /// entry is being applied, which may wait for disk space; the leader asks again.
+  /// Does the work of [#takeSnapshot] for a replica that is not a voter yet, for which Ratis 3.3.0
+  /// never calls it. A leader whose log begins after the flushed tables would otherwise offer it a
+  /// snapshot for ever, although it has applied enough. The call does nothing while an entry is
+  /// being applied, which may wait for disk space; the leader asks again.
   public void publishAside(RaftLog log) {
     if (writing.tryLock()) {
       try {
@@ -459,7 +460,7 @@ public final class ShardStateMachine extends BaseStateMachine
             : new DurableState(TermIndex.valueOf(durable.term(), durable.index()));
   }
 
-  /// Starts to fetch the shard's state, unless the replica has applied enough for the leader's log.
+  /// Starts to fetch the shard from the leader, unless all entries before `firstInLog` are applied.
   @Override
   public CompletableFuture<TermIndex> notifyInstallSnapshotFromLeader(
       RoleInfoProto role, TermIndex firstInLog) {

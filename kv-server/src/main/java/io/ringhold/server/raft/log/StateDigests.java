@@ -39,7 +39,8 @@ public final class StateDigests {
             }
           });
 
-  /// Hashes the snapshot on a background thread, and then closes it.
+  /// Hashes the snapshot's keys in `arc` and the shard metadata `attachment` in the background, for
+  /// [#await] at `index`, and then closes the snapshot. A storage error is passed to `unreadable`.
   void compute(
       long index,
       Snapshot snapshot,

@@ -14,8 +14,8 @@ public final class WriteBackpressure {
   /// The longest delay, far below client timeouts. If that is not slow enough, writes are refused.
   private static final long NANOS_MAX = Duration.ofMillis(100).toNanos();
 
-  /// A follower subtracts this from its store's write pressure (0 to 1) before it slows down, or
-  /// writers would always be held to the slowest of several about equally fast replicas.
+  /// A follower subtracts this from its store's write pressure (0 to 1), so it slows down later
+  /// than a leader. Otherwise the slowest of several similar replicas would always limit writers.
   private static final double FOLLOWER_ALLOWANCE = 0.1;
 
   /// A follower's longest pause between entries. A close or an election does not interrupt it.

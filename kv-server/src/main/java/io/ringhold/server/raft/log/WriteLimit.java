@@ -16,9 +16,8 @@ public record WriteLimit(double bytesPerSecond, double entriesPerSecond, String 
   /// The share of the log budget to plan with. The rest covers a wrong estimate of a copy's end.
   private static final double PLANNED_SHARE = 0.8;
 
-  /// Returns the rate at which the log reaches its budget no sooner than a copy ends.
-  ///
-  /// @param held what the log holds after the copy's checkpoint
+  /// Returns the write rate at which the log stays within `budget` until a shard copy ends, which
+  /// needs `remaining` more. `held` is the log that has built up since the copy's checkpoint.
   public static WriteLimit untilCopyEnds(LogBudget budget, LogBudget held, Duration remaining) {
     double seconds = remaining.plus(INSTALLATION).toMillis() / 1e3;
     return new WriteLimit(
@@ -29,7 +28,7 @@ public record WriteLimit(double bytesPerSecond, double entriesPerSecond, String 
             .formatted(remaining.toSeconds(), budget.bytes() >> 20, budget.entries()));
   }
 
-  /// Returns the rate that a follower has asked for; see [ApplyRateTracker].
+  /// Returns the limit for a write rate that a follower has asked for; see [ApplyRateTracker].
   public static WriteLimit ofFollower(String node, long bytesPerSecond) {
     return new WriteLimit(
         (double) bytesPerSecond,

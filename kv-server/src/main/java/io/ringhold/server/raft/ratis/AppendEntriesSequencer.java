@@ -88,8 +88,8 @@ final class AppendEntriesSequencer {
     return written.thenCompose(_ -> reply);
   }
 
-  /// Runs a RequestVote, an election order or an InstallSnapshot request once all entries that have
-  /// arrived are in the log. Later entries wait until it ends.
+  /// Runs a RequestVote, StartLeaderElection or InstallSnapshot call once all entries that have
+  /// arrived are in the log, or throws after the timeout. Later entries wait until it ends.
   Object between(Election election) throws IOException {
     CompletableFuture<Void> over = new CompletableFuture<>();
     CompletableFuture<?> before;
@@ -118,7 +118,6 @@ final class AppendEntriesSequencer {
     return new IOException("the replica was closed before it had written the entries");
   }
 
-  /// Returns the request with its commit index capped at `index`.
   private static AppendEntriesRequestProto upTo(long index, AppendEntriesRequestProto request) {
     return request.toBuilder().setLeaderCommit(Math.min(index, request.getLeaderCommit())).build();
   }
@@ -140,8 +139,8 @@ final class AppendEntriesSequencer {
     }
   }
 
-  /// Makes a mismatch reply ask for no entry before the first uncommitted one, as committed ones
-  /// always match. Ratis refuses a heartbeat after a truncated entry, and would ask for older ones.
+  /// Raises a mismatch reply's next index to the first uncommitted entry, as committed ones always
+  /// match. Ratis refuses a heartbeat after a truncated entry, and would ask for older ones.
   private static AppendEntriesReplyProto skippingCommitted(AppendEntriesReplyProto reply) {
     return reply.getResult() == AppendResult.INCONSISTENCY
             && reply.getNextIndex() <= reply.getFollowerCommit()

@@ -42,11 +42,11 @@ public final class Appender extends GrpcLogAppender {
   /// How often the appender rechecks entries withheld during a voter change, as no event wakes it.
   private static final long HELD_BACK_POLL_MS = 5;
 
-  /// The longest time for which entries gather for a follower that the majority does not need.
+  /// The longest that entries are held back, to batch them, for a follower the majority can spare.
   private static final long GATHER_NANOS_MAX = Duration.ofMillis(100).toNanos();
 
-  /// How long after [#hurry] entries are sent without gathering. It is short, because the Java
-  /// client tries a follower a few times a second even if it reads from the leader.
+  /// How long after [#hurry] entries are sent without a batching delay. It is short, because the
+  /// Java client's trial reads at followers, a few a second, would otherwise prevent all batching.
   private static final long HURRY_NANOS = Duration.ofMillis(50).toNanos();
 
   /// The Raft configuration when this leader was elected. The appender uses it until the leader's
@@ -173,7 +173,7 @@ public final class Appender extends GrpcLogAppender {
     }
   }
 
-  /// Sends the entries that have gathered for this follower, and lets none gather for a while.
+  /// Sends at once the entries held back for batching, and suspends batching for [#HURRY_NANOS].
   void hurry() {
     hurriedAtNanos = System.nanoTime();
     if (isGathering) {
@@ -181,8 +181,8 @@ public final class Appender extends GrpcLogAppender {
     }
   }
 
-  /// Handles the term in a follower's reply. Ratis 3.3.0 ignores a joining follower's higher term,
-  /// and is then refused for ever. So this leader takes that term, and an election follows.
+  /// Returns whether the term in a follower's reply deposes this leader. Ratis 3.3.0 ignores a
+  /// joining follower's higher term, and is then refused for ever. So the leader adopts it here.
   @Override
   public boolean onFollowerTerm(long term) {
     if (!isJoining()) {
@@ -246,8 +246,8 @@ public final class Appender extends GrpcLogAppender {
   }
 
   /// Whether no entries may be sent now: the follower's rate limit forbids it, or a request is
-  /// pending during a log probe or a catch-up. Refusals of more requests would restart the probe.
-  /// Catch-up requests have megabytes, so more would only take heap and other followers' bandwidth.
+  /// pending during a catch-up or the search for a common entry. Refusals of more requests would
+  /// restart that search. Catch-up requests have megabytes, so more would waste heap and bandwidth.
   private boolean mustWait() {
     boolean oneAtATime = isCatchingUp || probe.isActive(getFollower().getMatchIndex());
     return (oneAtATime && hasPendingDataRequests())
@@ -306,8 +306,8 @@ public final class Appender extends GrpcLogAppender {
             .build();
   }
 
-  /// Whether entries for this follower may be withheld ([JointConsensusOrder]): in joint consensus,
-  /// or if its removal leaves one voter, as that entry must not overtake the leader's disk.
+  /// Whether [JointConsensusOrder] limits what this follower is sent: in joint consensus, or if its
+  /// removal leaves one voter, as the follower must not get that entry before the leader syncs it.
   private boolean isOrdered(RaftConfiguration conf) {
     return RaftVoters.isJoint(conf)
         || (conf.getPeer(getFollowerId()) == null
@@ -360,7 +360,7 @@ public final class Appender extends GrpcLogAppender {
     return getLeaderState().isFollowerBootstrapping(getFollower());
   }
 
-  /// Whether to send entries. It is called at least once per heartbeat, and reschedules lost ones.
+  /// Whether to send a request. Called at least once per heartbeat, it also requeues lost entries.
   @Override
   public boolean shouldSendAppendEntries() {
     long now = System.nanoTime();

@@ -25,8 +25,8 @@ public final class Appenders {
   private volatile Map<String, Long> bytesPerSecond = Map.of();
   private volatile long limitedAtNanos;
 
-  /// Sets the rate at which each follower gets the log while it catches up, by peer id. A follower
-  /// with a rate of 0 gets only heartbeats, also if it lacks a single entry.
+  /// Sets the bytes a second at which each follower gets the log while it catches up, by peer id. A
+  /// follower with a rate of 0 gets only heartbeats, even if it lacks just one entry.
   public void limit(Map<String, Long> rates) {
     boolean wasPaused = bytesPerSecond.containsValue(0L);
     limitedAtNanos = System.nanoTime();
@@ -43,7 +43,7 @@ public final class Appenders {
         : Long.MAX_VALUE;
   }
 
-  /// Sends all gathered entries at once, because a commit or a handover may need a spare follower.
+  /// Sends the entries held back for batching, as a commit or a handover may need any follower.
   public void hurry() {
     byFollower.values().forEach(Appender::hurry);
   }
@@ -80,7 +80,7 @@ public final class Appenders {
     termOfFailure.accumulateAndGet(term, Math::max);
   }
 
-  /// Returns the last term in which this replica led and failed to replicate to a follower, or -1.
+  /// Returns the last term in which one of this leader's appenders died of an exception, or -1.
   public long termOfFailure() {
     return termOfFailure.get();
   }

@@ -18,8 +18,8 @@ import org.apache.ratis.server.raftlog.RaftLog;
 final class DuplicateAppendFilter {
   private DuplicateAppendFilter() {}
 
-  /// Passes an append to Ratis, as a heartbeat if it would undo a change of the voters. The caller
-  /// ensures that only entries before those of the request are still being written.
+  /// Passes an append to Ratis, but as a heartbeat if the log has its entries and a later voter
+  /// change, which Ratis would forget. The caller ensures that pending writes precede its entries.
   static CompletableFuture<AppendEntriesReplyProto> append(
       RaftServer.Division replica, AppendEntriesRequestProto request) throws IOException {
     RaftServer server = replica.getRaftServer();

@@ -6,9 +6,8 @@ import org.apache.ratis.util.Timestamp;
 /// A follower's match index and last response time. They only decide which follower gets an entry
 /// first. Raft alone decides when it is committed.
 record FollowerProgress(long confirmed, Timestamp answeredAt) {
-  /// Whether the leader has a majority with the followers that are ahead of this one.
-  ///
-  /// @param voters the number of the shard's voters, including the leader
+  /// Whether the leader and the followers ahead of this one form a majority of the `voters`, which
+  /// counts the leader too. Ahead means a higher match index, or the same and an earlier response.
   boolean isSpare(List<FollowerProgress> others, int voters) {
     int ahead = 1;
     for (FollowerProgress other : others) {

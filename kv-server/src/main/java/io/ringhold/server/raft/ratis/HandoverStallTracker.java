@@ -26,7 +26,7 @@ public final class HandoverStallTracker {
     lastNanos = now;
   }
 
-  /// Ends the measurement, because a write had another outcome or the stall was dealt with.
+  /// Resets the stall time. Call it when a write is not refused for a handover, or on a step-down.
   public synchronized void end() {
     any = false;
   }

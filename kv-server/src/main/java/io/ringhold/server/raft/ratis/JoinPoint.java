@@ -53,8 +53,8 @@ public final class JoinPoint {
     }
   }
 
-  /// Whether a new replica that is not yet among its own voters may vote: its log must have reached
-  /// the stored join position, and be behind the candidate's.
+  /// Whether a starting replica that its own configuration does not list as a voter may vote: its
+  /// log must have reached the stored join position, and be behind the candidate's.
   static boolean allows(RaftServer.Division replica, RequestVoteRequestProto vote)
       throws IOException {
     return isStarting(replica)
@@ -65,8 +65,8 @@ public final class JoinPoint {
         && last.compareTo(point) >= 0;
   }
 
-  /// Throws for a vote request, from or to a new replica, if neither its log nor the candidate's
-  /// has reached the position at which it was added. Older entries may name its disk as a voter.
+  /// Throws if this replica has a stored join position that neither its log nor the candidate's (it
+  /// may be the candidate) has reached. Older entries may name its disk as a former voter.
   static void requireReached(RaftServer.Division replica, RequestVoteRequestProto vote)
       throws IOException {
     if (read(replica) instanceof TermIndex point

@@ -20,7 +20,7 @@ import java.util.stream.LongStream;
 /// @param flushed the last index that the leader has synced
 record JointConsensusOrder(
     Set<String> before, Set<String> after, long index, Map<String, Long> confirmed, long flushed) {
-  /// The longest that entries are withheld from a voter of the new configuration, as commits wait.
+  /// The longest that entries are withheld from a voter of the new set, as commits may need it.
   static final Duration WAIT_MAX = Duration.ofSeconds(1);
 
   /// Returns the last log index that may be sent to a follower now. `next` is the first index that

@@ -55,8 +55,8 @@ public final class LogCacheEvictor {
 
   private LogCacheEvictor() {}
 
-  /// Lets Ratis evict stored log segments from its cache. After a start it evicts none past the
-  /// last flush until it writes a segment, so a replay would fill the heap. Call it before appends.
+  /// Lets Ratis evict closed log segments from its cache. After a start it evicts none newer than
+  /// the tables until it writes a segment, so a replay would fill the heap. Call it before appends.
   public static void allowForStoredSegments(RaftLog log) {
     long lastClosed = (Long) reflect(() -> LAST_CLOSED_INDEX.invoke(CACHE.get(log)));
     var evictable = (RaftLogIndex) reflect(() -> EVICTABLE_INDEX.get(WRITER.get(log)));

@@ -9,10 +9,8 @@ final class LogProbeState {
 
   private volatile @Nullable Mismatch last;
 
-  /// Notes a follower's rejection of an append, and returns whether it differs from the last one.
-  ///
-  /// @param nextIndex what the follower asks for
-  /// @param matchIndex what it has confirmed so far
+  /// Notes a follower's rejection of an append, with the index that it asks for next and the one
+  /// that it has confirmed. Returns whether either differs from the previous rejection.
   boolean noteMismatch(long nextIndex, long matchIndex) {
     var mismatch = new Mismatch(nextIndex, matchIndex);
     boolean hasMoved = !mismatch.equals(last);

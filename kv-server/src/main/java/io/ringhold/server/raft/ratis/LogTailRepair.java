@@ -65,8 +65,8 @@ public final class LogTailRepair {
     return tail;
   }
 
-  /// @param first index of the segment's first entry
-  /// @param synced the last index that is known to have been synced
+  /// Finds the last intact entry of a segment that begins at index `first`, and any torn bytes
+  /// after it. Damage up to `synced`, the last index known to be synced, never counts as torn.
   static Tail examine(byte[] segment, long first, long synced) {
     LogTailRepair log = new LogTailRepair(segment);
     long index = first;
@@ -94,7 +94,7 @@ public final class LogTailRepair {
     return cutShort || lacksASector(bad, Math.min(end, next));
   }
 
-  /// Returns the offset of the next intact record with a higher index, or else the end of the data.
+  /// Returns the offset of the first intact record from `from` on past `index`, or else [#dataEnd].
   private int nextRecord(int from, long index) {
     int at = from;
     while (at < dataEnd && (indexAt(at) <= index || endOfRecord(at) < 0)) {
@@ -103,7 +103,7 @@ public final class LogTailRepair {
     return at;
   }
 
-  /// Returns the end of the record at this offset, or -1 if no valid record begins there.
+  /// Returns the offset after the record at this offset, or -1 if no valid record begins there.
   private int endOfRecord(int at) {
     int end = claimedEnd(at);
     return end <= bytes.length

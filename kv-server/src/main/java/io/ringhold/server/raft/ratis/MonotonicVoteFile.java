@@ -52,9 +52,9 @@ public final class MonotonicVoteFile implements RaftStorageMetadataFile {
     return file.getMetadata();
   }
 
-  /// Stores a higher term, or a vote in the stored term, and ignores the rest. A vote can replace
-  /// another only if one was the replica's own, for a candidacy that the other vote has ended.
-  /// Either of them prevents a third vote.
+  /// Stores `next` if its term is higher than the stored one, or equal and it has a vote; otherwise
+  /// ignores it. Overwriting a vote is safe: Ratis does so only if one of the two was the replica's
+  /// own, for a candidacy that the other vote has ended, and either one prevents a third vote.
   @Override
   public synchronized void persist(RaftStorageMetadata next) throws IOException {
     long term = file.getMetadata().getTerm();

@@ -26,8 +26,8 @@ public final class PreVoteStarter {
 
   private PreVoteStarter() {}
 
-  /// Starts a pre-vote. Returns false unless the replica is a running follower in `term` that knows
-  /// no leader. It must not campaign while it writes entries ([AppendEntriesSequencer]), and
+  /// Starts a pre-vote and returns true only if the replica is a running follower in `term` that
+  /// knows no leader. It must not campaign while it writes entries ([AppendEntriesSequencer]), and
   /// without a leader it writes none: Ratis notes the sender of entries as the leader under the
   /// same lock, and forgets it only in a vote or an election, which both wait for the entries.
   public static boolean start(RaftServer.Division replica, long term) {

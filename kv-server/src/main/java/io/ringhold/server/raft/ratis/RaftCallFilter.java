@@ -65,7 +65,7 @@ public final class RaftCallFilter implements ServerInterceptor {
     void force(UUID group) throws IOException;
   }
 
-  /// @param closed is given the last request of a leader whose stream of entries has broken off
+  /// @param closed is given the header of a leader's last append when its stream has broken off
   /// @param committed is given the group and the leader's commit index of each append or heartbeat
   public RaftCallFilter(
       RaftPeerId self,

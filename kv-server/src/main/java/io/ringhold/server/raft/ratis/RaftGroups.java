@@ -132,8 +132,8 @@ public final class RaftGroups {
     return removed;
   }
 
-  /// Unregisters and closes a group. Between these steps Ratis 3.3.0 logs the group, which throws
-  /// if a failed Raft log closes at that moment. The group would run on, so it is then closed here.
+  /// Has Ratis unregister and close a group. Between these steps 3.3.0 writes a log message, which
+  /// throws if a failed Raft log closes at that moment. The group would run on, so this closes it.
   private void remove(GroupManagementRequest request, RaftServer.Division division)
       throws IOException {
     try {

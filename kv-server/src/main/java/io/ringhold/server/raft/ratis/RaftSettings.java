@@ -20,8 +20,8 @@ public final class RaftSettings {
   /// would make Ratis step down.
   static final int ENTRY_BYTES_MAX = 4 * 1024 * 1024;
 
-  /// The most log entries per fsync. A power cut can tear no more, so [LogTailRepair] cuts no more.
-  /// A leader has fewer entries in flight, so the limit adds fsyncs only during a catch-up.
+  /// The most log entries per fsync. So a power cut tears at most this many, and [LogTailRepair]
+  /// cuts no more. A leader has fewer in flight, so the limit adds fsyncs only during a catch-up.
   public static final int ENTRIES_PER_SYNC_MAX = 8;
 
   /// The size of a log segment. It is small, because Ratis keeps the open segment on the heap,

@@ -46,8 +46,9 @@ final class UnknownCandidateVotes {
         && last.compareTo(TermIndex.valueOf(vote.getCandidateLastEntry())) < 0;
   }
 
-  /// Passes an unknown candidate's vote request to Ratis as if the replica itself had sent it. A
-  /// real request for `term` or earlier passes unchanged: the replica may have voted in that term.
+  /// Passes an unknown candidate's vote request to Ratis (`voter`) as if the replica had sent it,
+  /// and grants at most one such vote per term. A real vote request up to the replica's current
+  /// `term` passes unchanged, because the replica may have voted in that term.
   RequestVoteReplyProto inOwnName(long term, RequestVoteRequestProto vote, Voter voter)
       throws IOException {
     if (!vote.getPreVote() && vote.getCandidateTerm() <= term) {
@@ -62,8 +63,8 @@ final class UnknownCandidateVotes {
     return reply.build();
   }
 
-  /// Marks this node's vote in the request's term as used, and returns whether it was unused. A
-  /// pre-vote uses none. Also call this for each request that this node sends as a candidate.
+  /// Marks this node's vote in the request's term as used, and returns whether it was unused. For a
+  /// pre-vote it just returns true. Also call this for each request that this node sends.
   synchronized boolean spend(RequestVoteRequestProto vote) {
     if (vote.getPreVote()) {
       return true;

@@ -61,7 +61,7 @@ final class VoteRequestCanceller {
     }
   }
 
-  /// Cancels this node's vote requests up to a calling leader's term, or its append would wait.
+  /// Cancels this node's vote requests up to the append's term, as they would hold up the append.
   void giveWayTo(AppendEntriesRequestProto leader) {
     cancelUpTo(leader.getServerRequest().getRaftGroupId(), leader.getLeaderTerm());
   }

@@ -41,7 +41,7 @@ public record VotersFile(Path directory) {
     }
   }
 
-  /// Saves the file as a hard link, which needs no space. Ratis never writes into an existing file.
+  /// Backs the file up as a hard link: it needs no space, and Ratis never writes a file in place.
   void copy() throws IOException {
     if (read() instanceof LogEntryProto voters && !Objects.equals(voters, read(COPY))) {
       String part = COPY + ".part";

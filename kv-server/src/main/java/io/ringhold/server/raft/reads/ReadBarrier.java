@@ -78,7 +78,8 @@ public final class ReadBarrier {
     };
   }
 
-  /// Gets a read index from the voters or the leader, and completes when it is applied.
+  /// Gets a read index, from the leader or by confirming its own leadership. Completes with null
+  /// once that is applied, or with a refusal.
   private CompletableFuture<@Nullable Refusal> whenConfirmed(Deadline deadline) {
     if (!view.follows()) {
       return whenConfirmedAsLeader(deadline);
@@ -111,8 +112,8 @@ public final class ReadBarrier {
         : peers.readIndex(leader, view.shard());
   }
 
-  /// Completes with null if the index is applied within [#BEHIND_MAX], and else as `otherwise`
-  /// does.
+  /// Like [#ifApplied], but waits at most [#BEHIND_MAX], and not at all if the replica is closed or
+  /// far behind.
   private CompletableFuture<@Nullable Refusal> ifSoonApplied(
       long index, Deadline deadline, ReadBatch.Check otherwise) {
     if (view.problem() != null || index - applied.get() > RaftMemberView.NEAR) {
@@ -136,8 +137,8 @@ public final class ReadBarrier {
             });
   }
 
-  /// Serves a bounded-staleness read from the last confirmed read index if that is at most `age`
-  /// old, and otherwise gets a new one.
+  /// Completes with null once the last confirmed read index is applied. It gets a new index if that
+  /// one is older than `age` or is not applied soon, and then may complete with a refusal.
   private CompletableFuture<@Nullable Refusal> whenWithin(Duration age, Deadline deadline) {
     ReadPoint point = newestReadPoint;
     boolean isYoung =

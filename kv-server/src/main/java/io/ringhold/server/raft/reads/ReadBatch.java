@@ -24,7 +24,7 @@ public final class ReadBatch {
     CompletableFuture<@Nullable Refusal> begin();
   }
 
-  /// A read checks ReadIndex itself if a shared check may outlast its deadline by more than this.
+  /// A read does not join a running check whose deadline is more than this later than its own.
   private static final long OVERRUN_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
 
   /// The most reads that share a thread. If one waits for the disk, the rest move to a new thread.
@@ -44,8 +44,9 @@ public final class ReadBatch {
         new ThreadKey(this, reads.getAndIncrement() / READS_PER_THREAD_MAX));
   }
 
-  /// Makes a check once for all reads of the batch that name the same `key`. They share a refusal
-  /// too, unless it came after the first read's deadline and this read still has time.
+  /// Runs `check` once for all reads of the batch that name the same `key`, and shares its result.
+  /// A read runs its own if its deadline is much earlier than the first read's, or if the shared
+  /// check was refused, the first read's deadline is over, and this read still has time.
   CompletableFuture<@Nullable Refusal> once(Object key, Deadline deadline, Check check) {
     Shared first = checks.get(key);
     if (first == null) {

@@ -141,7 +141,8 @@ public final class TermConfirmation {
         });
   }
 
-  /// Starts a ReadIndex round. The future completes when all reads are answered, or at `lateAfter`.
+  /// Starts a ReadIndex round with the last majority. The future completes when all reads are
+  /// answered, or after `lateAfter`, when the other voters are asked too.
   private CompletableFuture<Void> start(List<Asked> round) {
     List<Ballot> ballots = ballots(round);
     rounds++;
@@ -160,7 +161,7 @@ public final class TermConfirmation {
         });
   }
 
-  /// Returns a tally of confirmations for each shard that this node leads, and denies other reads.
+  /// Returns a ballot for each shard of these reads that this node leads. Denies the other reads.
   private List<Ballot> ballots(List<Asked> round) {
     List<Ballot> ballots = new ArrayList<>();
     round.stream()

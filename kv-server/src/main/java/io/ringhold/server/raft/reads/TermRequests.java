@@ -24,7 +24,7 @@ final class TermRequests {
   }
 
   /// Returns the peer's term in each shard, from a call that is sent after this method was called.
-  /// A term is -1 if the peer has not named it.
+  /// A term is -1 if the call failed or the peer does not serve the shard.
   CompletableFuture<long[]> terms(int[] shards) {
     var asked = new Asked(shards, new CompletableFuture<>());
     batcher.add(asked);

@@ -40,7 +40,7 @@ final class LogReplay implements AutoCloseable {
   private final Map<String, Arc> arcs = new LinkedHashMap<>();
   private LogEntryProto voters = LogEntryProto.getDefaultInstance();
 
-  /// @param directory the engine's directory, which must hold no replica
+  /// @param directory the engine's scratch directory, into which `original` is checkpointed
   LogReplay(Engine engine, Path directory, int shard, Shard original) {
     this.engine = engine;
     this.directory = directory;

@@ -15,8 +15,8 @@ import java.util.List;
 public final class SoleVoter {
   private SoleVoter() {}
 
-  /// @param root the node's data directory
-  /// @param state the log position at which the replica's tables end
+  /// Writes the Raft files of a new group with `self` as its only voter, under the data directory
+  /// `root`. `state` is the log position at which the replica's existing tables end.
   public static void begin(Path root, ShardGroup group, ShardGroup.Member self, LogPosition state)
       throws IOException {
     var voters = List.of(new Command.Voter(self.peerId(), self.raftAddress()));

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 /// which node it asks, and cleans up after a copy that does not fit.
 final class CheckpointDownloads {
   /// After a download did not fit the disk, its source is asked again only when there is room, or
-  /// after this multiple of the attempt's time. To describe a checkpoint, it reads all its tables.
+  /// after this multiple of the attempt's time, because each request makes it read all its tables.
   private static final int PAUSE_FACTOR = 20;
 
   /// A checkpoint that lies complete in the staging directory, and that its source still keeps.
@@ -151,6 +151,7 @@ final class CheckpointDownloads {
   }
 
   /// Durably marks a download as the shard's new state, and lets its source free the checkpoint.
+  /// `log` says whether the Raft log is kept, and `votes` whether the replica has a stored vote.
   void commit(Download download, Log log, boolean votes) throws IOException {
     staging(download.shard()).commit(download.state().position(), log, votes);
     // The replica is closed meanwhile, and must not wait for another node.

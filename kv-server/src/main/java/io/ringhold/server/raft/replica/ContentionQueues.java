@@ -16,7 +16,8 @@ import java.util.function.LongSupplier;
 /// The queues are only in the leader's memory, and no promise depends on them. A transaction never
 /// waits for a younger one, so transactions with several keys cannot wait in a cycle.
 final class ContentionQueues {
-  /// A transaction leaves a key's queue this long after its last request or after it became first.
+  /// A transaction is dropped from a key's queue this long after its last request or after its turn
+  /// began, whichever is later.
   static final Duration PLACE_KEPT = Duration.ofMillis(1_500);
 
   /// The most transactions queued for all keys of a shard. Further ones go on without waiting.
@@ -38,8 +39,8 @@ final class ContentionQueues {
     return queues.containsKey(key);
   }
 
-  /// Joins or leaves a key's queue. The result completes when the transaction may go on. Only later
-  /// calls remove expired waiters ahead of it, so its client must ask again periodically.
+  /// Joins or leaves a key's queue, and completes with true when the transaction may go on. Only
+  /// later calls remove expired waiters ahead of it, so its client must ask again periodically.
   synchronized CompletableFuture<Boolean> take(ContentionRequest turn) {
     if (isLapsed(sweptAtNanos)) {
       sweptAtNanos = nanos.getAsLong();

@@ -35,7 +35,8 @@ final class FetchQueue {
     this.period = period;
   }
 
-  /// Waits for a turn. Throws [InterruptedException] also when the fetch has become obsolete.
+  /// Waits for a download slot, which closing the result frees. An urgent fetch goes on without
+  /// one. Throws [InterruptedException] also when the fetch has become obsolete.
   Turn await(Waiter waiter) throws IOException, InterruptedException {
     for (long waitMs = 0;
         !turns.tryAcquire(waitMs, TimeUnit.MILLISECONDS);

@@ -53,7 +53,8 @@ public final class FlowControl {
     return throttle.slowedBecause();
   }
 
-  /// Updates a leader's rate limits. Returns the log retention and rates this replica asks for.
+  /// Sets the write and catch-up limits that this replica enforces if it leads. Returns the log
+  /// retention and rate limits that it asks of its peers.
   ReplicaBacklog poll(LogSizes sizes, LogBudget budget) throws IOException {
     RaftLog log = replica.view().division().getRaftLog();
     List<LogHold> holds = replica.truncator().ownHolds();

@@ -38,8 +38,8 @@ public record GroupChange(RaftServer server, Replica replica, boolean fences) {
     @Nullable String make() throws InterruptedException;
   }
 
-  /// Adds or removes at most one voter; a new one first catches up without a vote. Returns null if
-  /// the voters are now those in `after`, or else the reason.
+  /// Moves the voters from `before` one step towards `after`, unless the shard has seen a newer
+  /// `epoch`. A new voter first catches up. Returns null if they are now `after`, or else why not.
   public @Nullable String replaceVoters(
       long epoch, List<String> before, List<ShardGroup.Member> after, Deadline deadline)
       throws InterruptedException {

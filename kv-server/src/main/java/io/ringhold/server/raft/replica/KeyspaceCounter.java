@@ -25,10 +25,10 @@ public final class KeyspaceCounter {
   private static final int PAGE_ROWS = 1_000;
   private static final int PAGE_BYTES = 4 << 20;
 
-  /// The most cached ranges, to bound the memory. At this number, small neighbours are joined.
+  /// The most cached ranges, to bound the memory. At this number, small adjacent ranges are merged.
   private static final int RANGES_MAX = 512;
 
-  /// A keyspace with at most this many table entries is cheap to count: about a second's work.
+  /// A full scan is cheap, about a second's work, within both this limit and [#CHEAP_BYTES_MAX].
   private static final long CHEAP_ENTRIES_MAX = 1_000_000;
 
   private static final long CHEAP_BYTES_MAX = 256 << 20;
@@ -59,12 +59,13 @@ public final class KeyspaceCounter {
     return arc;
   }
 
-  /// Whether a page reaches the end of the keyspace.
+  /// Whether this result of [#page] reaches the end of the keyspace.
   public boolean isLast(RangeCount page) {
     return page.to().equals(end);
   }
 
-  /// Whether an exact count reads little: the cached counts cover all keys, or there are few.
+  /// Whether an exact count reads little: cached counts cover all keys, or the keyspace's tables
+  /// are within the limits on both entries and bytes.
   ///
   /// @throws io.ringhold.storage.StorageException if the store is closed or damaged
   public boolean isCheap(long nowMs) {
@@ -97,7 +98,7 @@ public final class KeyspaceCounter {
     }
   }
 
-  /// Counts the keys from `from` on, as far as it gets in a few milliseconds.
+  /// Counts keys and bytes from `from` on: all that is cached from there, or else one short scan.
   ///
   /// @throws io.ringhold.storage.StorageException if the store is closed or damaged
   public RangeCount page(Bytes from, long nowMs) {

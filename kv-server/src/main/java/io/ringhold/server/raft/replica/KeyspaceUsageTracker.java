@@ -26,7 +26,7 @@ public final class KeyspaceUsageTracker {
   /// A counter is dropped after this time without a request, so that writes stop updating it.
   private static final Duration KEPT = Duration.ofMinutes(10);
 
-  /// Writes may look up old values for this long in a row, and after that for 1/SHARE of the time.
+  /// Lookups of overwritten values may take this long in a burst, and then 1/SHARE of the time.
   private static final Duration BURST = Duration.ofMillis(250);
 
   private static final int SHARE = 20;

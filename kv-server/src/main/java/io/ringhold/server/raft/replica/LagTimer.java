@@ -52,7 +52,7 @@ public final class LagTimer {
     return newest == null ? -1 : newest.committedIndex();
   }
 
-  /// Returns how far the replica is behind in time, or null if it has never caught up.
+  /// Returns the age of the newest noted commit index that is applied, or null if there is none.
   public synchronized @Nullable Duration lag() {
     advance();
     return reached == null ? null : Duration.ofNanos(nanos.getAsLong() - reached.atNanos());

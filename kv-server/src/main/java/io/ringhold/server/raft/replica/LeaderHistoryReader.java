@@ -17,7 +17,7 @@ import java.util.OptionalLong;
 record LeaderHistoryReader(Replica replica, ChangeHistory.Query query, Deadline deadline) {
   private static final Duration WAIT = Duration.ofMillis(500);
 
-  /// The read level for following the history. A cut-off leader must not report "no changes".
+  /// The read level for later pages, so that a cut-off leader does not keep reporting "no changes".
   private static final ReadLevel RECENT = new ReadLevel.Bounded(Duration.ofSeconds(1));
 
   ChangeHistory.Page read(ChangeHistory.Bounds bounds, OptionalInt recorded, long nowMs)

@@ -54,7 +54,9 @@ final class LeaseHandover {
     this.queues = new LeaseWaitQueues(time);
   }
 
-  /// Waits in the queue for a lease until it is free or `wait` is over, then writes to acquire it.
+  /// Queues for a lease, and returns the outcome of `write`, which acquires it. The write joins the
+  /// log entry that releases the lease, or is proposed when the lease is free or `wait` is over. In
+  /// that case it throws instead if `hasGone` says that the client has left.
   Outcome acquire(
       Leader leader, Command.Write write, Deadline wait, Deadline deadline, BooleanSupplier hasGone)
       throws InterruptedException {
@@ -79,7 +81,7 @@ final class LeaseHandover {
   }
 
   /// Waits until this waiter is first and the lease is free, its write has joined a release's log
-  /// entry, or time is up. Only the first waiter watches the key, which can go without a release.
+  /// entry, or time is up. The first waiter watches the key, as a lease can end without a release.
   private void awaitTurn(Leader leader, Waiter waiter, Deadline wait) throws InterruptedException {
     BooleanSupplier isOver = () -> waiter.claimed().get() || time.until(wait) == 0;
     Bytes lease = waiter.name().lease();
