@@ -96,7 +96,7 @@ public final class AvailableNode implements AutoCloseable {
         .thenApply(outcome -> sized(call, key, outcome));
   }
 
-  /// Reads a page of a shard, and waits for it. It is empty unless R replicas answer in time.
+  /// Scans one page of a shard and blocks. Returns no page if R replicas do not answer in time.
   public Optional<Reply.Page> scan(Call call, Request.GetRange page) throws InterruptedException {
     return await(
         this.<Optional<Reply.Page>>coordinate(
@@ -119,8 +119,12 @@ public final class AvailableNode implements AutoCloseable {
     return new Outcome.NotApplied(Refusal.unavailable(why));
   }
 
-  /// @param refused makes the answer when nothing was begun
-  /// @param late the answer when the deadline passes
+  /// Runs `operation` on the event loop, and completes with the result that it passes on.
+  ///
+  /// @param needed the number of replicas in the quorum
+  /// @param bytes the memory to reserve until the operation ends
+  /// @param refused turns a reason into the result if the node is starting or no quorum seems up
+  /// @param late the result if the deadline passes first
   private <T> CompletableFuture<T> coordinate(
       Call call,
       int needed,
@@ -166,7 +170,8 @@ public final class AvailableNode implements AutoCloseable {
     return set.isQuorum(up, needed);
   }
 
-  /// Answers a peer's requests in order, maybe not the last ones. Empty at startup or on a timeout.
+  /// Returns the replies to a peer's requests in their order; the last requests may get none. The
+  /// result is empty if this node is still opening its replicas, or if the deadline passes.
   public CompletableFuture<Optional<List<Reply>>> serve(
       List<AvailableShardRequest> requests, List<Gossip.Message> gossip, Deadline deadline) {
     if (!loop.hasStarted()) {

@@ -80,7 +80,6 @@ final class AvailableReplicas {
   /// The key at which the sweep for rows of removed replicas continues, or null if it is done.
   private @Nullable Bytes unswept;
 
-  /// Whether the sweep waits for its rows to be read from the disk.
   private boolean sweepWaits;
 
   AvailableReplicas(
@@ -96,7 +95,8 @@ final class AvailableReplicas {
     this.budget = budget;
   }
 
-  /// @param state must be persisted already, because a replica must never return to an older epoch
+  /// Opens and closes replicas to match `state`. The caller must have persisted `state`, because a
+  /// replica must never return to an older epoch.
   void follow(ClusterState state) {
     epoch = state.epoch();
     if (followedEpoch == epoch || !pause.isOver()) {
@@ -154,7 +154,8 @@ final class AvailableReplicas {
     }
   }
 
-  /// Like [AvailableStorage#start], with the prefetch from `of`. False if the replica is not open.
+  /// Starts the prefetch that `of` returns; `then` runs as in [AvailableStorage#start]. Returns
+  /// false and never runs `then` if the replica is not open, or if there is nothing to read.
   boolean prefetch(
       ShardId shard, Function<ReplicaRowStore, @Nullable RowPrefetch> of, Consumer<Boolean> then) {
     return open.get(shard) instanceof Open here
@@ -162,7 +163,7 @@ final class AvailableReplicas {
         && storage.start(prefetch, then);
   }
 
-  /// Passes a request to its replica. The reply may be sent only after the next sync.
+  /// Passes a request to its replica. The caller must sync the store before it sends the reply.
   Reply answer(AvailableShardRequest call) {
     if (!(open.get(call.shard()) instanceof Open here)) {
       return new Reply.WrongEpoch(0);
@@ -172,7 +173,8 @@ final class AvailableReplicas {
         : new Reply.Unknown();
   }
 
-  /// Whether a key from anti-entropy may be stored. A leaving replica takes it even on a full disk.
+  /// Whether a key fetched by anti-entropy may be stored. A replica that is leaving its replica set
+  /// stores it even on a full disk.
   boolean takes(ShardId shard, Bytes key, Siblings fetched) {
     return open.get(shard) instanceof Open here
         && (here.set.to().stream().noneMatch(actor -> actor.store().equals(self))
@@ -197,8 +199,8 @@ final class AvailableReplicas {
     }
   }
 
-  /// Returns the shards whose change of replica set can end, as far as the local replica can tell.
-  /// Report them only after the next sync.
+  /// Returns the changes of replica sets that can end, because the local replica has seen that all
+  /// replicas have the data. The caller must sync the store before it reports them.
   List<AvailablePlacement.Settled> settled() {
     List<AvailablePlacement.Settled> settled = new ArrayList<>();
     open.forEach((id, one) -> {

@@ -105,7 +105,7 @@ final class AvailableStorage implements AutoCloseable {
     return store != null;
   }
 
-  /// Returns why an existing store cannot be reopened, or empty if it can or if there was none.
+  /// Returns why the store counts as lost (missing files or a damaged marker), or empty if not.
   Optional<String> loss() {
     if (isMarkerDamaged) {
       return Optional.of(marker() + " has a wrong checksum");
@@ -146,7 +146,7 @@ final class AvailableStorage implements AutoCloseable {
     }
   }
 
-  /// Marks all replicas up to `epoch` as lost, so that a new store begins in a new directory.
+  /// Durably marks replicas placed here up to `epoch` as lost. The next store gets a new directory.
   void giveUp(long epoch, String why) {
 
     mark(epoch, false);
@@ -179,8 +179,8 @@ final class AvailableStorage implements AutoCloseable {
     return store().get(key) instanceof Versioned found ? found.value() : null;
   }
 
-  /// Starts a prefetch and returns true, unless all its rows are cached. Only if it was started,
-  /// `then` runs on the event loop afterwards, with false if the disk was too busy for the reads.
+  /// If all rows of the prefetch are cached, returns false and never runs `then`. Otherwise starts
+  /// the reads and returns true; `then` later gets, on the event loop, whether the disk took them.
   boolean start(RowPrefetch prefetch, Consumer<Boolean> then) {
     boolean isNeeded = prefetch.isNeededIn(store());
     if (isNeeded) {

@@ -5,7 +5,7 @@ import java.time.Duration;
 /// Remembers that an AVAILABLE replica may have missed writes without a restart, because its node
 /// was cut off or frozen. It has no log whose index would show that.
 final class CutOffTracker {
-  /// [#poll] is called every second. A longer gap than this means that the node was frozen.
+  /// If two polls, normally a second apart, are further apart than this, the node was frozen.
   private static final Duration PAUSE_MAX = Duration.ofSeconds(5);
 
   /// The anti-entropy rounds needed to catch up. The first may have begun before the missed writes.

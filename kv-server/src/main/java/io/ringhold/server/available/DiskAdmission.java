@@ -29,7 +29,8 @@ record DiskAdmission(Predicate<DiskUse> hasRoom) {
         };
   }
 
-  /// Whether anti-entropy may store a key. A full disk takes deletes, so tombstones are collected.
+  /// Whether anti-entropy may store a key. On a full disk only if it adds no value: deletes must
+  /// still arrive, so that their tombstones can be collected.
   boolean admits(Replica replica, Bytes key, Siblings fetched) {
     return hasRoom.test(DiskUse.GROWS) || admitsMerge(replica, key, fetched);
   }
@@ -38,7 +39,7 @@ record DiskAdmission(Predicate<DiskUse> hasRoom) {
     return !replica.lacksValueOf(key, siblings) && admitsDelete(replica, key);
   }
 
-  /// Whether a delete fits. Deleting an absent key frees nothing, so it may use less disk reserve.
+  /// Whether the disk has room for a delete. An absent key frees nothing, so it needs more room.
   private boolean admitsDelete(Replica replica, Bytes key) {
     return hasRoom.test(replica.hasValue(key) ? DiskUse.FREES : DiskUse.TEMPORARY);
   }

@@ -77,7 +77,7 @@ final class PeerRequests {
         .whenCompleteAsync((replies, _) -> ended(sent, replies), loop);
   }
 
-  /// @param replies answer the first requests of the call, or are null if it has failed
+  /// @param replies those to the first requests in `sent` (the rest is resent); null if it failed
   private void ended(List<Ask> sent, @Nullable List<Reply> replies) {
     if (replies == null) {
       List<Tell> gossip = new ArrayList<>();

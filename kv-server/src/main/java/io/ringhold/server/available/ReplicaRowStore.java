@@ -38,7 +38,8 @@ record ReplicaRowStore(AvailableStorage storage, Bytes prefix, RowSizeEstimator 
   private static final byte INDEX = 3;
   private static final Bytes PRESENT = Bytes.wrap(new byte[1]);
 
-  /// Returns a replica's key prefix. With the incarnation in it, a shard that moves back is empty.
+  /// Returns a replica's key prefix. It includes the epoch in which the replica was placed here, so
+  /// a shard that leaves this disk and returns does not see its old rows.
   static Bytes prefix(ShardId id, Actor actor) {
     return Bytes.wrap(
         ByteBuffer.allocate(PREFIX_BYTES)
@@ -167,7 +168,7 @@ record ReplicaRowStore(AvailableStorage storage, Bytes prefix, RowSizeEstimator 
     return rows;
   }
 
-  /// Reads a scan page's rows and the next row into the cache. Returns no keys: nothing is left.
+  /// Reads a scan page's rows and the next row into the cache. Returns no keys for further reads.
   private List<Bytes> passPage(LocalStore store, Request.GetRange page) {
     try (Snapshot snapshot = store.snapshot();
         Cursor cursor = snapshot.scan(rowsOf(page.range()), directionOf(page.range()))) {

@@ -24,8 +24,8 @@ record RowPrefetch(Function<LocalStore, List<Bytes>> rows, ReadMode mode) {
     return CacheProbe.misses(() -> rows.apply(store).forEach(store::get));
   }
 
-  /// Starts the reads. The result is false if they were refused. It ignores errors of the store,
-  /// because the event loop meets them again.
+  /// Starts the reads. Completes with false if the disk was too busy to take them, and else with
+  /// true, even after an error of the store, because the event loop meets that error again.
   CompletableFuture<Boolean> start(LocalStore store) {
     return CompletableFuture.supplyAsync(
             () -> read(() -> rows.apply(store)), BatchingScope.executor(RowPrefetch.class))

@@ -54,7 +54,7 @@ record ClusterEntry(ServerConfig config, NodeHolder holder) {
   }
 
   /// Blocks until the node has founded or joined the cluster, unless it is a member already.
-  /// Returns the cluster's founding nodes if this disk is one of them.
+  /// Returns the cluster's initial membership if this disk was one of the founders, else empty.
   Optional<InitialCluster> enter(
       NodeSettings settings,
       Member self,

@@ -49,7 +49,7 @@ final class DiskRollbackCheck implements AutoCloseable {
     new DiskRollbackRecovery(settings, data, marks, peerCalls).await(marker, view.state());
   }
 
-  /// Begins to answer other nodes' checks for a disk rollback, even before the cluster is known.
+  /// Begins to answer the RPCs by which nodes detect disk rollbacks, even before this node joins.
   void answerPeers() {
     holder.comparesMarksWith(detector);
   }

@@ -39,7 +39,7 @@ public final class LiteralConfigValues implements ConfigSourceInterceptor {
     return text.replace("$", "\\$");
   }
 
-  /// @throws StartRefused if Java would use another path than the one that was given
+  /// @throws StartRefused if the locale's character set cannot represent `text` as a path
   static Path path(String setting, String text) throws StartRefused {
     try {
       if (text.indexOf(UNDECODABLE) < 0) {

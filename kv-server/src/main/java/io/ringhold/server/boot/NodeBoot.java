@@ -405,7 +405,7 @@ final class NodeBoot {
     return part;
   }
 
-  /// Hands leaderships over in the background; all services go on answering.
+  /// Begins to transfer this node's leaderships in the background; it goes on serving requests.
   void beginToStop() {
     holder.beginToStop();
     ServingNode node = holder.servingOrNull();

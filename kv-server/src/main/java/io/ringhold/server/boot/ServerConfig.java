@@ -42,11 +42,11 @@ public interface ServerConfig {
   /// The deprecated name of [#clusterInfoDir].
   Optional<String> factsDir();
 
-  /// The name of this node's machine. If [#zone] is unset, it is looked up in [#clusterInfoDir].
+  /// This node's machine. If [#zone] is unset, [#clusterInfoDir] gives the zone of this machine.
   Optional<String> machine();
 
-  /// The number of shards that a new cluster is founded with. It may be left out, also later: see
-  /// [io.ringhold.server.membership.ClusterBootstrap.Plan].
+  /// The number of shards of a new cluster; by default, enough to give every founder a replica. It
+  /// has no effect once the cluster is founded.
   OptionalInt shards();
 
   /// Replicas of each shard of a new cluster. Later only `kv replication` changes the number.
@@ -77,11 +77,12 @@ public interface ServerConfig {
   /// [io.ringhold.server.tls.Certificates].
   Optional<String> tlsDir();
 
-  /// Whether a node with certificates uses connections without TLS: `send`, `accept` or `refuse`.
+  /// How a node with certificates treats connections without TLS: `refuse` them, `accept` them, or
+  /// accept them and also connect to other nodes without TLS (`send`).
   @WithDefault("refuse")
   String plaintext();
 
-  /// The free disk space in MiB below which the node refuses writes.
+  /// The free disk space in MiB below which the node refuses new data. Deletes may use part of it.
   @WithDefault("256")
   long diskFreeMibMin();
 

@@ -30,8 +30,8 @@ final class ShardOpener implements AutoCloseable {
     threads.shutdown();
   }
 
-  /// Whether the node may serve only once all its replicas are open. A shard with fewer than three
-  /// voters checks this node's clock against the voters of the node's other groups.
+  /// Whether the node must open all its replicas before it serves. It must if any shard has fewer
+  /// than three replicas, as such a shard checks the clock against the voters of other groups.
   static boolean needsAllOpen(ClusterState state) {
     return IntStream.range(0, state.shards()).anyMatch(shard -> state.nodesOf(shard).size() < 3);
   }

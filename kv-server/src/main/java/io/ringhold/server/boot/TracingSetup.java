@@ -22,7 +22,7 @@ import java.util.concurrent.TimeUnit;
 /// would add to each request, partly even with tracing off.
 @Singleton
 class TracingSetup implements VertxOptionsCustomizer {
-  /// Replaces the extension's bean, which configures an SDK at each start, also with tracing off.
+  /// Replaces Quarkus' OpenTelemetry bean, which builds an SDK at each start even with tracing off.
   @Produces
   @Singleton
   static OpenTelemetry telemetry(ServerConfig config, Instance<SpanProcessor> exporter) {

@@ -104,8 +104,8 @@ public final class AccessCommands {
     return withUser(name, new AccessPolicy.User(distinct, before.passwords(), before.quota()));
   }
 
-  /// @param hash the password's hash, from [AccessPolicy#hash]
-  /// @param only whether the previous password stops working at once
+  /// @param hash the new password's hash, from [AccessPolicy#hash]
+  /// @param only whether all older passwords stop working; otherwise the newest of them stays valid
   public ClusterDecision addPassword(String user, String hash, boolean only) {
     AccessPolicy.User before = access.users().get(user);
     if (before == null) {

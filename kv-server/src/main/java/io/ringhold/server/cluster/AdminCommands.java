@@ -170,8 +170,10 @@ public record AdminCommands(ClusterState state, long nowMs) {
     return from.withMoves(moves).asOneChangeOf(state);
   }
 
+  /// Marks a drained node as removed, or refuses if it may still hold a replica or a vote.
+  ///
   /// @param holds the shards of which the node still reports a replica; null if it did not answer
-  /// @param named the shards whose Raft group still lists the disk, or could not be asked
+  /// @param named the shards whose Raft group lists the disk as a voter, or cannot rule that out
   public ClusterDecision remove(String node, @Nullable List<Integer> holds, List<Integer> named) {
     return ofMember(
         node,
@@ -231,7 +233,8 @@ public record AdminCommands(ClusterState state, long nowMs) {
         });
   }
 
-  /// @param with the node that takes over; if empty, a new disk that awaits admission as `node`
+  /// Marks the disk of a `node` that does not answer as removed, and plans to rebuild its replicas
+  /// on the node `with`. If `with` is empty, the new disk that waits under the name `node` is used.
   public ClusterDecision replace(String node, String with, Facts facts) {
     ClusterDecision decision = replaceByForce(node, with, facts);
     if (decision instanceof ClusterDecision.Refused) {
@@ -310,8 +313,8 @@ public record AdminCommands(ClusterState state, long nowMs) {
         move -> move.touches(lost.storeId()));
   }
 
-  /// Returns the document with moves planned to the disk `next`: one for each shard that `lost`
-  /// holds or is certain to get, and one for each move to `lost` that was just cancelled.
+  /// Adds moves to the disk `next` to the document `freed`: one for each shard that `lost` holds or
+  /// is certain to get, and one for each move to `lost` that `freed` has cancelled.
   private ClusterState replaced(ClusterState freed, Member lost, Member next) {
     List<Move> more = new ArrayList<>();
     String reason = "replace " + lost.name();

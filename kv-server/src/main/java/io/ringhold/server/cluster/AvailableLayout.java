@@ -29,7 +29,7 @@ public record AvailableLayout(
     return shards.stream().anyMatch(set -> set.actorOn(storeId).isPresent());
   }
 
-  /// Whether this disk has a complete replica of a shard of which no other answering disk has one.
+  /// Whether some shard has a complete replica on this disk, and none on another disk that answers.
   boolean dependsOn(String storeId, Predicate<String> answers) {
     return shards.stream()
         .map(set -> set.from().stream().map(Actor::store).toList())

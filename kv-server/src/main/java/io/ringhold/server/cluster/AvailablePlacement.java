@@ -65,8 +65,8 @@ public final class AvailablePlacement {
         .toList();
   }
 
-  /// Returns the target disks of each shard. A new node gets none before a rebalance gives it
-  /// STRONG shards, unless it is needed to reach N. With N = 1, a node in maintenance gets none.
+  /// Returns the wanted disks of each shard. A node gets its first replicas only once it has or is
+  /// getting Raft shards, or is needed to reach N. With N = 1, a node in maintenance gets none.
   private static List<List<String>> plan(ClusterState state, AvailableLayout available) {
     int n = available.quorums().n();
     List<Member> eligible =

@@ -81,7 +81,7 @@ public final class BusyLeaderSplitPolicy {
     lastAtNanos = nowNanos;
   }
 
-  /// Whether the shard had enough requests to explain a CPU load, which a compaction can cause too.
+  /// Whether the shard had enough requests to explain a busy CPU, which may also be compacting.
   private static boolean isLoaded(
       NodeLoad.@Nullable Shard before, NodeLoad.Shard now, long elapsedNanos) {
     if (before == null) {

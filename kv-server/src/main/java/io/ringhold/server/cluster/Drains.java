@@ -8,7 +8,7 @@ public final class Drains {
   private Drains() {}
 
   /// Returns the document with new moves if a draining or removed node holds replicas and no move
-  /// is open. Usually they are planned when the last move ends, but not if it was cancelled.
+  /// is open; else empty. This resumes a drain whose last move an administrator has cancelled.
   public static Optional<ClusterState> resumed(ClusterState state, long nowMs) {
     return Optional.of(state)
         .filter(now -> now.moves().open().isEmpty())

@@ -21,7 +21,7 @@ public final class HotShardSplitPolicy {
   /// docs/reference/performance.md.
   private static final long HOT = 5_000;
 
-  /// A node counts as idle if a hot shard puts at least this many times its load on the leader.
+  /// A node is idle if its load, times this factor, is at most the hot shard's load on its leader.
   private static final int IDLE = 3;
 
   /// @param words a description for people, which completes "shard 2 is" or "it is"
@@ -80,7 +80,6 @@ public final class HotShardSplitPolicy {
     return new Split(shard, loads.shards().get(shard).demand().border().orElseThrow(), false);
   }
 
-  /// Returns the document with the split begun, and the moves of one half queued to follow it.
   private ClusterState splitting(Split split, List<Move> moves) {
     return state.splitting(split).withPlanned(moves).asOneChangeOf(state);
   }

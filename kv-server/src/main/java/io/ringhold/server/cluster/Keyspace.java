@@ -38,7 +38,7 @@ public record Keyspace(
     return new Keyspace(name, id, keyBytesMax, valueBytesMax, dropped, next, isFull, available);
   }
 
-  /// Returns the keyspace with new size limits. A limit of 0 leaves that limit unchanged.
+  /// Returns a copy with these maximum key and value sizes. An argument of 0 keeps the old maximum.
   Keyspace withLimits(int keyBytes, int valueBytes) {
     int keys = keyBytes == 0 ? keyBytesMax : keyBytes;
     int values = valueBytes == 0 ? valueBytesMax : valueBytes;
@@ -82,7 +82,7 @@ public record Keyspace(
     return KeyRange.prefix(prefix());
   }
 
-  /// @param to the end of the range; empty for all keys from `from` on
+  /// Converts user keys to a storage key range. `to` is exclusive; empty means the keyspace's end.
   public KeyRange range(Bytes from, Bytes to) {
     return new KeyRange(storageKey(from), to.length() == 0 ? range().to() : storageKey(to));
   }

@@ -77,7 +77,8 @@ public record KeyspaceAdminCommands(ClusterState state, Ceiling ceiling) {
     return within(created, next, state.nextId() + 1);
   }
 
-  /// Returns the limit on keyspaces, raised by one for each that records a restore (at most 8).
+  /// Returns the most keyspaces allowed when `name` is created. Each keyspace that holds the
+  /// progress of a restore, `name` included, raises the usual limit by one, up to eight.
   private int placesWith(String name) {
     Stream<String> existing =
         state.keyspaces().stream().filter(one -> !one.dropped()).map(Keyspace::name);
@@ -211,7 +212,7 @@ public record KeyspaceAdminCommands(ClusterState state, Ceiling ceiling) {
         });
   }
 
-  /// Sets a keyspace's quota. With a new quota it accepts puts until it has been counted again.
+  /// Sets a keyspace's quota. A changed quota clears its `full` flag until the next count.
   public ClusterDecision setQuota(String name, KeyspaceSize quota) {
     if (quota.bytes() < 0 || quota.keys() < 0) {
       return refused("LIMIT_EXCEEDED", "a limit cannot be negative; 0 means no limit");
@@ -230,7 +231,7 @@ public record KeyspaceAdminCommands(ClusterState state, Ceiling ceiling) {
                     state, old, old.withQuota(quota, old.full() && quota.equals(old.quota()))));
   }
 
-  /// Records whether a keyspace is full, unless the keyspace was changed while it was counted.
+  /// Sets the `full` flag of the keyspace `counted`, unless its entry in `state` has changed since.
   public static ClusterDecision counted(ClusterState state, Keyspace counted, boolean full) {
     return replaced(state, counted, counted.withQuota(counted.quota(), full));
   }

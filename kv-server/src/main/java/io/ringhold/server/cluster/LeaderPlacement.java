@@ -34,8 +34,8 @@ final class LeaderPlacement {
     return next;
   }
 
-  /// Chooses the preferred leader of a split's new shard among the nodes that lead no shard, which
-  /// [#spread] can fail to do. Returns empty if no such node holds the shard, or if moves are open.
+  /// Returns the document in which a split's new shard prefers a leader that no shard prefers yet,
+  /// which [#spread] can fail to do. Empty if no such node holds the shard, or if moves are open.
   static Optional<ClusterState> withOwnLeader(ClusterState state, int shard) {
     if (!state.moves().open().isEmpty()) {
       return Optional.empty();

@@ -36,7 +36,6 @@ public record Member(
     return takesReplicas() || state == State.DRAINING;
   }
 
-  /// Returns this member as a node for the placement planners, named by its store id.
   Node asDisk() {
     return new Node(storeId, zone);
   }
@@ -45,7 +44,6 @@ public record Member(
     return new Member(name, storeId, grpcAddress, raftAddress, zone, version, featureLevel, next);
   }
 
-  /// Returns this member with the zone, version and feature level that `self` reports.
   Member as(Member self) {
     return new Member(
         name, storeId, grpcAddress, raftAddress, self.zone, self.version, self.featureLevel, state);

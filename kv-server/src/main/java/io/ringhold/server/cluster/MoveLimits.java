@@ -20,7 +20,7 @@ public final class MoveLimits {
         : state.moves().atOnce();
   }
 
-  /// Returns which limit on concurrent moves keeps this one from beginning, or null if none does.
+  /// Describes the concurrency limit that keeps `move` from beginning; null if none does.
   static @Nullable String obstacle(ClusterState state, Move move, List<Move> running) {
     if (running.size() >= atOnce(state)) {
       return "%d moves run at once".formatted(running.size());

@@ -15,7 +15,7 @@ public record MoveQueue(
     List<Move> open, List<Move> ended, boolean paused, int atOnce, long bytesPerSecond) {
   private static final int ENDED_KEPT = 64;
 
-  /// The value of `atOnce`, also in the admin API, with which [MoveLimits] chooses the limit.
+  /// The value of `atOnce`, also in the admin API, that lets the limit grow with the cluster.
   public static final int AUTOMATIC = Integer.MAX_VALUE;
 
   public static final MoveQueue NONE =

@@ -170,7 +170,7 @@ public sealed interface NextMoveStep {
             .anyMatch(other -> other.to() != null && !comesBack(state, other));
   }
 
-  /// Whether the move adds back a replica that another open move has yet to remove.
+  /// Whether the move adds a replica to a disk from which an open move must first remove it.
   private static boolean comesBack(ClusterState state, Move move) {
     return state.moves().open().stream().anyMatch(away -> makesAnew(away, move));
   }
@@ -259,7 +259,6 @@ public sealed interface NextMoveStep {
     return goal.stream().filter(store -> !led.voters().contains(store)).toList();
   }
 
-  /// Whether the disk has been removed from the cluster, so that it will never catch up.
   private static boolean isGone(ClusterState state, @Nullable String storeId) {
     return storeId != null && state.member(storeId).isEmpty();
   }
@@ -275,8 +274,8 @@ public sealed interface NextMoveStep {
         : removeLaggingFirst(state, move, led).orElse(order);
   }
 
-  /// Resolves a deadlock: `move` cannot remove its replica while another voter lags, and that
-  /// voter's removal waits for `move`. Returns a step that swaps their order, or else empty.
+  /// Resolves a deadlock: `move` cannot remove its replica while another voter lags, and the move
+  /// that removes that voter waits for `move`. Returns a step that runs that one first, or empty.
   private static Optional<NextMoveStep> removeLaggingFirst(
       ClusterState state, Move move, Group.Led led) {
     if (move.to() != null || led.lags(move.from()) || state.moves().paused()) {
@@ -344,8 +343,8 @@ public sealed interface NextMoveStep {
         .orElseGet(() -> new Wait("a replica that should vote is not there"));
   }
 
-  /// Returns the voters after one change (ADR 7): normally with `comes` added. But an unwanted,
-  /// lagging voter whose disk was removed from the cluster is dropped first.
+  /// Returns the voters after one change (ADR 7). If a lagging voter outside `goal` is a disk that
+  /// was removed from the cluster, the change drops it. Otherwise it adds the disk `comes`.
   private static List<String> stepTowardsAdding(
       ClusterState state, List<String> goal, Group.Led led, String comes) {
     return led.voters().stream()
@@ -396,9 +395,9 @@ public sealed interface NextMoveStep {
     return storeId == null ? "" : state.nameOf(storeId);
   }
 
-  /// Returns the moves that the leader of the meta group has to advance: all running ones, and all
-  /// waiting ones that could now begin, be cancelled or be replanned. Repairs come first. Check
-  /// each waiting move again before it begins, because an earlier one may have taken its slot.
+  /// Returns the moves that the meta group's leader has to advance: running ones, and waiting ones
+  /// that could now begin, be cancelled or be replanned. Those that only add or remove a replica
+  /// come first. Check a waiting move again before it begins: another may have taken its slot.
   ///
   /// @param silent the store ids of the disks that do not answer
   static List<Move> dueMoves(ClusterState state, Set<String> silent) {

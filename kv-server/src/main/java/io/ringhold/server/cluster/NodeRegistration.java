@@ -64,8 +64,8 @@ public final class NodeRegistration {
         members.removeAll(displacedBy(state, self)) ? next.withMembers(members) : next);
   }
 
-  /// Returns the new disks that await admission at the address where the member `self` runs again.
-  /// They cannot be running any more, so `kv node replace` must not replace the member with them.
+  /// Returns the new disks that await admission at the address of the member `self`. As `self` runs
+  /// there again, they do not, so `kv node replace` must not replace the member with one of them.
   public static List<Member> displacedBy(ClusterState state, Member self) {
     return state.members().stream()
         .filter(other ->

@@ -7,12 +7,12 @@ import java.util.stream.Stream;
 public final class PreferredLeaders {
   private PreferredLeaders() {}
 
-  /// Returns the store id of the shard's preferred leader: its first replica that is in service and
-  /// not being removed. The list is empty while replicas move to that node, which is busy then, so
-  /// the current leader stays. Preferring the next replica would crowd all leaders on a few nodes.
+  /// Returns the store ids of the disks that should lead the shard. Normally that is one: its first
+  /// replica that is ACTIVE and not being removed. The list is empty while any move to that node is
+  /// open, so the current leader stays; choosing the next replica would crowd leaders on few nodes.
   ///
   /// A node in maintenance must lead nothing, even if that first replica is down. So while one of
-  /// the shard's nodes is in maintenance, the list names all that are in service, the best first.
+  /// the shard's nodes is in maintenance, the list has all such replicas, in placement order.
   public static List<String> of(ClusterState state, int shard) {
     List<String> stores = state.storesOf(shard);
     Stream<String> inService =

@@ -46,12 +46,12 @@ final class RebalancePlanner {
     return moves;
   }
 
-  /// Returns one list with the disks of the meta group at index 0, and those of shard n at n + 1.
   private static List<List<String>> withMeta(List<String> meta, List<List<String>> shards) {
     return Stream.concat(Stream.of(meta), shards.stream()).toList();
   }
 
-  /// Plans the placement by node name, so that a node keeps its shards when it gets another disk.
+  /// Returns the balanced disks of each shard, starting from `will`, its disks after the open
+  /// moves. It plans by node name, so that a node keeps its shards when it gets another disk.
   private static List<List<String>> replanned(
       ClusterState state, List<Member> holders, List<List<String>> will) {
     Map<String, String> storeByName = new HashMap<>();
@@ -92,16 +92,17 @@ final class RebalancePlanner {
     return state.withPlanned(even(state, reason, nowMs));
   }
 
-  /// Returns the meta group's size: 5 with 7 nodes or 5 replicas per shard, else 3 or all nodes.
+  /// Returns the wanted number of meta group voters: 5 if at least 7 nodes take replicas or shards
+  /// have at least 5 replicas, and otherwise 3, but never more than there are such nodes.
   static int metaVotersWanted(ClusterState state) {
     int nodes = state.active().size();
     boolean many = nodes >= MANY_NODES || state.replicasWanted() >= META_VOTERS_OF_MANY;
     return Math.min(nodes, many ? META_VOTERS_OF_MANY : META_VOTERS);
   }
 
-  /// Chooses the voters of the meta group. It keeps the present ones, and adds the disks with the
-  /// fewest shards, unused zones first. If there are too many, it drops those outside `holders`
-  /// first, and then those that share a zone.
+  /// Chooses the meta group's voters. It keeps those in `will` that take replicas. If they are too
+  /// few, it adds disks from the least used zones, those with the fewest shards first. If too many,
+  /// it drops those outside `holders` first, and then those that share a zone.
   private static List<String> meta(ClusterState state, List<Member> holders, List<String> will) {
     List<Member> active = state.active();
     int wanted = metaVotersWanted(state);

@@ -54,7 +54,8 @@ public final class RecoveredCluster {
     return AvailablePlacement.follow(RebalancePlanner.planned(state, REASON, nowMs));
   }
 
-  /// Plans moves when an empty node has joined a recovered cluster that lacks replicas.
+  /// Returns the document with moves planned, if a recovered cluster's shards lack replicas, a node
+  /// holds none, and no move or split is open. Otherwise it returns empty.
   public static Optional<ClusterState> regrown(ClusterState state, long nowMs) {
     boolean isDue =
         state.moves().open().isEmpty()
@@ -66,7 +67,6 @@ public final class RecoveredCluster {
     return isDue ? Optional.of(RebalancePlanner.planned(state, REASON, nowMs)) : Optional.empty();
   }
 
-  /// Whether the cluster was ever recovered from a lost majority, which adds a million to its ids.
   private static boolean wasRecovered(ClusterState state) {
     return state.nextId() > GAP;
   }

@@ -57,7 +57,7 @@ record ReplicationChange(
         && groups.stream().skip(1).allMatch(stores -> stores.size() == replicas);
   }
 
-  /// Returns the members that may hold replicas: if the count is lowered, only those that serve.
+  /// Returns the members that may hold replicas; to lower the count, only ACTIVE ones that serve.
   private List<Member> holders(ClusterState next) {
     boolean lowers =
         RebalancePlanner.projected(next).stream()

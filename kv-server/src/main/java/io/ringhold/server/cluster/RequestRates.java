@@ -25,7 +25,7 @@ public record RequestRates(List<Minute> minutes, OptionalLong border) {
     }
   }
 
-  /// Sums the replicas' rates per minute, so that a shard does not look idle after a leader change.
+  /// Adds up all replicas' rates for each minute, so that a leader change does not hide the load.
   static RequestRates of(List<RequestRates> replicas) {
     int known = replicas.stream().mapToInt(one -> one.minutes.size()).min().orElse(0);
     return new RequestRates(

@@ -10,13 +10,13 @@ import java.util.stream.IntStream;
 /// The current sizes and request rates of all shards as the nodes report them, for a rebalance.
 ///
 /// @param room the bytes that each disk can still take, for the nodes that are ready
-/// @param whole whether all shards have all their replicas
+/// @param whole whether every shard has all its voters, and each answers and is up to date
 public record ShardLoads(
     ClusterState state, List<Shard> shards, Map<String, Long> room, boolean whole) {
   /// @param bytes the shard's size; empty while it has keys that a split gave away
   public record Shard(OptionalLong bytes, RequestRates demand, ShardWeight weight) {
-    /// Estimates a shard's load on its leader and on each follower from the replicas' rates. The
-    /// one with the most reads counts as the leader, and a write costs a follower half as much.
+    /// Estimates a shard's load on its leader and on each follower. The replica with the most reads
+    /// counts as the leader, and a write costs a follower half of what it costs the leader.
     public static Shard of(OptionalLong bytes, List<RequestRates> replicas) {
       RequestRates all = RequestRates.of(replicas);
       var reads =
@@ -48,8 +48,8 @@ public record ShardLoads(
     return state.split() != null || !state.moves().open().isEmpty();
   }
 
-  /// Returns why no decision may be based on these loads yet. Each split and move makes a new
-  /// replica, so the next decision waits until the effect of the last one has been measured.
+  /// Returns why no split or move may be based on these loads now, or empty if one may. Each of
+  /// them makes a new replica, so the next one waits until the effect of the last one is measured.
   Optional<String> obstacle() {
     if (state.moves().paused()) {
       return Optional.of("moves are paused: kv rebalance --resume");

@@ -30,7 +30,7 @@ public record SizeSplitPolicy(List<OptionalLong> bytes, long max) {
     return max / 4;
   }
 
-  /// @param groups the current state of the Raft group of every shard
+  /// @param groups each shard's Raft group, in shard order; its leader reports the shard's size
   public static SizeSplitPolicy of(List<Group> groups, long max) {
     return new SizeSplitPolicy(
         groups.stream()
@@ -39,9 +39,10 @@ public record SizeSplitPolicy(List<OptionalLong> bytes, long max) {
         max);
   }
 
-  /// Returns this policy with a limit that suits the smallest disk, as a shard may move to any.
+  /// Returns this policy with its limit lowered to a quarter of the smallest disk, but not below
+  /// [#lowest], as a shard may move to any disk.
   ///
-  /// @param diskBytes the size of each node's disk; 0 if it is unknown, which causes no split
+  /// @param diskBytes the size of each node's disk; a 0 means unknown, and is ignored
   public SizeSplitPolicy onDisks(Collection<Long> diskBytes) {
     long smallest = diskBytes.stream().filter(one -> one > 0).reduce(Long.MAX_VALUE, Math::min);
     return new SizeSplitPolicy(bytes, Math.clamp(smallest / DISK_PER_SHARD, lowest(max), max));
@@ -57,8 +58,8 @@ public record SizeSplitPolicy(List<OptionalLong> bytes, long max) {
     return IntStream.range(0, bytes.size()).anyMatch(shard -> bytesOf(shard) > lowest(max));
   }
 
-  /// Returns the document in which the largest shard is being split; empty if none is too large, or
-  /// if other work has to end first.
+  /// Returns the document that begins to split the largest shard that is too large, can be made
+  /// smaller and is fit. Empty if there is none, a size is unknown, or other work must end first.
   ///
   /// @param isFit whether all replicas of a shard are up to date, so that none has to copy the new
   ///   shard later, and each of their disks has [#roomToSplit]
@@ -94,9 +95,9 @@ public record SizeSplitPolicy(List<OptionalLong> bytes, long max) {
     return bytesOf(shard) > max;
   }
 
-  /// Whether a split would make the shard smaller. Keys with the same `{tag}` are never separated,
-  /// and a shard with twice the data that its share of the ring explains is large because of them.
-  /// So there are never more than four times as many shards as the data needs.
+  /// Whether the shard has at most twice the data that its share of the hash ring explains. More is
+  /// put down to keys with one `{tag}`, which no split separates. This rule also keeps the number
+  /// of shards below four times what the data needs.
   private boolean isDivisible(ClusterState state, int shard) {
     long all = IntStream.range(0, bytes.size()).mapToLong(this::bytesOf).sum();
     return bytesOf(shard) <= 2 * all * state.sharding().arcOf(shard).share();

@@ -42,8 +42,8 @@ public record Split(int shard, long border, boolean spreads) {
         Math.ceilDiv(largestZone, Zones.replicasMax(nodes, replication)));
   }
 
-  /// Returns how many shards a rebalance must add by splits, until none has a wider hash range than
-  /// in a new cluster of this size, or there is one per node. The widest shard limits the capacity.
+  /// Returns how many shards a rebalance must add by splits, as the widest hash range limits the
+  /// capacity. It splits until none exceeds 1/[#shardsFor] of the ring, or there is one per node.
   public static int missing(ClusterState state) {
     if (!state.allows(Feature.SPLITS)) {
       return 0;
@@ -56,8 +56,8 @@ public record Split(int shard, long border, boolean spreads) {
     return Math.max(0, Math.min(parts, state.active().size()) - state.shards());
   }
 
-  /// Begins the next split of a rebalance, at a border that lets all parts of the widest shard end
-  /// equally large.
+  /// Begins a rebalance's next split, of the shard with the widest hash range. The border is chosen
+  /// so that this split and later ones can cut that range into equal parts.
   static ClusterState next(ClusterState from) {
     int shard = widest(from);
     Arc arc = from.sharding().arcOf(shard);

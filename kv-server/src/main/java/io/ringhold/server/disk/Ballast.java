@@ -31,8 +31,8 @@ final class Ballast {
     poll();
   }
 
-  /// Returns a second ballast, which only a starting node deletes. Whatever fills the disk also
-  /// takes the space that the first one freed, and a replica must write before it can serve a read.
+  /// Returns a second ballast file, which only a starting node deletes. The space freed by the
+  /// first may be used up by then, and a replica must write to the disk before it can serve a read.
   static Ballast forStart(Path root) {
     return new Ballast(root, "ballast-start", START_BYTES);
   }

@@ -45,7 +45,7 @@ public final class ChecksummedFile {
     return all.substring(0, end).lines().toList();
   }
 
-  /// Reads a file whose first line must be `header`, which names its format.
+  /// Like [#read(Path)], but throws unless there are `linesMin` lines or more, `header` first.
   public static List<String> read(Path file, String header, int linesMin)
       throws IOException, StartRefused {
     List<String> lines = read(file);
