@@ -162,7 +162,7 @@ public final class DataDirectory implements AutoCloseable {
     };
   }
 
-  /// Gives a rolled-back disk the new store id in the marker, and deletes all its old data.
+  /// Gives a rolled-back disk the new store id that `marker` names, and deletes all its old data.
   public synchronized void eraseAs(DiskRollbackMarker marker) throws IOException, StartRefused {
     List<String> identity = new ArrayList<>(ChecksummedFile.read(root.resolve(IDENTITY)));
     identity.set(identity.size() - 1, "store=" + marker.nextStoreId());

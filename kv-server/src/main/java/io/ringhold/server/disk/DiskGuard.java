@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 public final class DiskGuard {
   static final Duration POLL_EVERY = Duration.ofMillis(250);
 
-  /// The low watermark, as a multiple of the critical one.
+  /// Free space counts as low below this multiple of the reserve, `freeBytesMin`.
   private static final int LOW = 4;
 
   /// The free space below which read-only transactions are refused, to leave room for deletes.

@@ -33,7 +33,7 @@ public record DiskHistory(long horizon, List<Mark> runs) {
     return runs.isEmpty() ? horizon : runs.getLast().run();
   }
 
-  /// Returns the history with the counter of this run (one start of the node) raised by one.
+  /// Returns a copy with the tick of `run` (one start of the node) raised by one; a new run gets 1.
   DiskHistory advancedIn(long run) {
     List<Mark> next = new ArrayList<>(runs);
     long tick = run == lastRun() ? next.removeLast().tick() : 0;

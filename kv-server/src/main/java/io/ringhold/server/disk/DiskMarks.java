@@ -21,7 +21,7 @@ public final class DiskMarks {
   private static final String HEADER = "ringhold marks 1";
   private static final String FILE = "marks";
 
-  /// Bounds the random part of a node start's id, which makes two copies of a disk differ.
+  /// The bound of the random number added to a node start's id, so that copies of a disk differ.
   private static final long RUN_JITTER = 1_000_000;
 
   private final Path file;
@@ -36,7 +36,7 @@ public final class DiskMarks {
     this.run = run;
   }
 
-  /// Reads the file of progress marks, if any, and picks a higher number for this node start.
+  /// Loads the progress marks in `root`, if any, and gives this node start an id above all in them.
   public static DiskMarks under(Path root, InstantSource clock, RandomGenerator random)
       throws IOException, StartRefused {
     Path file = root.resolve(FILE);
@@ -71,8 +71,8 @@ public final class DiskMarks {
     return Optional.ofNullable(peers.get(storeId));
   }
 
-  /// Remembers a peer disk's latest progress mark; the next [#advance] stores it. A history without
-  /// the mark remembered so far is late or from a rolled-back disk, and is ignored.
+  /// Remembers the latest progress mark that a peer has `reported`; the next [#advance] stores it.
+  /// A report that lacks the mark remembered so far is stale or from a rollback, and is ignored.
   public void remember(String storeId, DiskHistory reported) {
     if (!reported.runs().isEmpty()) {
       peers.merge(
@@ -85,7 +85,8 @@ public final class DiskMarks {
     write(history.advancedIn(run));
   }
 
-  /// Accepts a rollback: the marks of all node starts up to `lostRun` then count as reached.
+  /// Accepts a rollback: durably makes this disk claim every progress mark of the node starts up to
+  /// `lostRun`, so that peers no longer detect that it lacks them.
   public synchronized void forgetUpTo(long lostRun) throws IOException {
     long horizon = Math.max(run, lostRun);
     run = horizon + 1;

@@ -27,8 +27,9 @@ final class LeftoverFiles {
 
   private LeftoverFiles() {}
 
-  /// Whether a node may have written this file after its directory was emptied. The first bytes
-  /// count too, as another program may use the same name. A ballast or `.new` file may be blank.
+  /// Whether a running node may have recreated this path after its data directory was emptied. The
+  /// name must be one of a node's. As another program may use it too, a directory must also hold no
+  /// files, and a file must begin with `ringhold ` (or, if ballast or `.new`, be blank).
   static boolean includes(Path file) throws IOException {
     String name = file.getFileName().toString();
     if (DIRECTORY.matcher(name).matches()) {

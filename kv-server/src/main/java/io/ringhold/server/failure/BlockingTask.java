@@ -18,7 +18,7 @@ public interface BlockingTask<T> {
     return CompletableFuture.supplyAsync(work::callOrFail, Thread::startVirtualThread);
   }
 
-  /// Runs `step`, which may block, on `executor`. The result completes with the future it returns.
+  /// Runs `step`, which may block, on `executor`. The result completes as `step`'s own future does.
   static <T> CompletableFuture<T> begin(
       BlockingTask<CompletableFuture<T>> step, Executor executor) {
     return CompletableFuture.completedFuture(step)

@@ -37,7 +37,7 @@ public final class Causes {
     return words.isEmpty() ? kind(cause) : words;
   }
 
-  /// Like [#message], but keeps the outermost message, which says what was being done.
+  /// Returns the outermost message, which says what was being done; without one, [#message].
   public static String withContext(Throwable failure) {
     Throwable cause = Throwables.getRootCause(failure);
     return failure.getCause() != null && failure.getMessage() instanceof String own

@@ -108,7 +108,7 @@ public final class Errors {
     return error(Kind.UNAVAILABLE, "TOO_FEW_REPLICAS", message, Map.of(), LATER);
   }
 
-  /// The outcome of a write to an AVAILABLE keyspace is unknown. A retry is not deduplicated.
+  /// The error for a write to an AVAILABLE keyspace with unknown outcome. A retry is a new write.
   public static Failure unconfirmed(String message) {
     String advice =
         ". The write may still spread. A retry is another write: an increment may count twice";
@@ -142,7 +142,7 @@ public final class Errors {
         Kind.FAILED_PRECONDITION, "WRONG_CLUSTER", message, Map.of("cluster_id", ownId), null);
   }
 
-  /// For a cursor from another cluster. Not `WRONG_CLUSTER`, on which clients try other addresses.
+  /// The error for another cluster's cursor. On `WRONG_CLUSTER`, clients would try other addresses.
   public static Failure cursorOfOtherCluster(String ownId) {
     return invalid(
         "INVALID_POSITION",
@@ -197,7 +197,7 @@ public final class Errors {
     return checkFailed(failed, now, Map.of());
   }
 
-  /// @param now describes what was found instead
+  /// @param now what was found instead of what the condition requires, as text for the message
   /// @param more additional entries for the error's metadata
   public static Failure checkFailed(
       Outcome.ConditionFailed failed, String now, Map<String, String> more) {
@@ -209,7 +209,7 @@ public final class Errors {
         more);
   }
 
-  /// @param write the position of the write in the transaction
+  /// The error for a transaction whose write number `write` would end a lease with attached keys.
   public static Failure endsLease(Receipt receipt, int write) {
     return judged(
         new Outcome.ConditionFailed(receipt, write, Outcome.ConditionFailed.LEASED),
@@ -288,7 +288,7 @@ public final class Errors {
     return error(Kind.UNKNOWN, INDETERMINATE, message + FIND_OUT);
   }
 
-  /// Some parts of a batch were applied, and the others failed.
+  /// The error for a batch over `parts` shards, of which `applied` succeeded and the others failed.
   public static Failure unfinishedBatch(int applied, int parts, Failure worst) {
     return error(
         Kind.UNKNOWN,

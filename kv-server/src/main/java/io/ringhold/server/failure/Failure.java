@@ -57,7 +57,7 @@ public final class Failure extends RuntimeException {
     return is(Errors.INDETERMINATE);
   }
 
-  /// Whether a retry, on this node or another, would fail in the same way.
+  /// Whether the failure's kind blames the request, so that a retry on any node is pointless.
   public boolean isFinal() {
     return switch (facts.kind()) {
       case FAILED_PRECONDITION, NOT_FOUND, INVALID_ARGUMENT, OUT_OF_RANGE, PERMISSION_DENIED ->

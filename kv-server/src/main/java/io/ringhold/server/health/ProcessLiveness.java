@@ -34,7 +34,7 @@ public class ProcessLiveness implements HealthCheck {
         && (node == null || node.raft().isAlive());
   }
 
-  /// Whether no thread is deadlocked. A JVM reports that as null, a native image as an empty array.
+  /// Whether the list of deadlocked threads has none: it is null on a JVM, empty in a native image.
   static boolean areNone(long @Nullable [] threads) {
     return threads == null || threads.length == 0;
   }

@@ -26,7 +26,8 @@ import org.jspecify.annotations.Nullable;
 @Readiness
 @ApplicationScoped
 public class ServingReadiness implements HealthCheck {
-  /// How long after its start a node is unready for any leaderless shard. Elections need no longer.
+  /// How long at most, after a node begins to serve, a single shard without a leader makes it
+  /// unready. Elections need no longer.
   private static final Duration SETTLING_MAX = Duration.ofSeconds(60);
 
   private final NodeHolder nodes;
@@ -110,7 +111,7 @@ public class ServingReadiness implements HealthCheck {
     return hasLeaders(voting, leaderless, settled);
   }
 
-  /// Whether all `voting` replicas know a leader. Once startup has `settled`, one of them suffices.
+  /// Whether no `voting` replica is `leaderless`. Once startup has `settled`, all but one may be.
   static boolean hasLeaders(long voting, long leaderless, boolean settled) {
     return leaderless == 0 || (settled && leaderless < voting);
   }

@@ -38,7 +38,7 @@ import java.util.concurrent.ConcurrentHashMap;
 final class BackupCalls {
   private static final String READER = "backup";
 
-  /// How long hashing runs between pauses (1/15 of the time), unless the client sets the pace.
+  /// How long hashing runs before each 70 ms pause, unless the client asks for it piece by piece.
   private static final Duration WORK = Duration.ofMillis(5);
 
   private static final Duration PAUSE = Duration.ofMillis(70);

@@ -24,7 +24,8 @@ final class BackupDigest implements AutoCloseable {
   private long afterVersion;
   private Bytes result = Bytes.EMPTY;
 
-  /// Takes a reference of its own to the snapshot, so the caller may close `snapshot` at once.
+  /// Prepares to hash the keys in the hash range `arc` that have not expired at `atMs`. It takes
+  /// its own reference to `snapshot`, so the caller may close it at once.
   BackupDigest(Snapshot snapshot, Arc arc, long atMs) {
     unread = snapshot.withoutTablesUpTo(0);
     this.arc = arc;

@@ -278,7 +278,6 @@ public final class ClusterChangeCalls {
     return ChangeResponse.newBuilder().setEpoch(changed(node, epoch, command).epoch()).build();
   }
 
-  /// @throws io.ringhold.server.failure.Failure if the command is refused or the meta group fails
   private static ClusterState changed(
       ServingNode node, long epoch, Function<AdminCommands, ClusterDecision> command)
       throws InterruptedException {

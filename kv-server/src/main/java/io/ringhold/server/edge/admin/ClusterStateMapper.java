@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 public final class ClusterStateMapper {
   private ClusterStateMapper() {}
 
-  /// How many new shards are still to be made by splitting.
+  /// Returns how many shards the running split and those that follow it will add; 0 if none runs.
   static int splits(ClusterState state) {
     Split split = state.split();
     return split == null ? 0 : split.spreads() ? Math.max(1, Split.missing(state)) : 1;

@@ -17,7 +17,7 @@ final class CountPacer {
   private final Time time;
   private final ReentrantLock fairLock = new ReentrantLock(true);
 
-  /// The time at which the throttle has recovered. Counting for a time t postpones it by SHARE * t.
+  /// When all counting so far will be paid for: counting for a time t moves this on by SHARE * t.
   private long restedAtNanos;
 
   CountPacer(Time time) {

@@ -127,7 +127,8 @@ final class KeyCountCache {
     return next;
   }
 
-  /// Updates stale counts, fastest results first: rough estimates, full scans, then fine estimates.
+  /// Recounts the stale sources, the fastest results first: it roughly estimates large ones that
+  /// have no total yet, scans those that are counted exactly, then finely estimates the large ones.
   private void refresh(List<Source> sources) throws InterruptedException {
     List<Source> scanned = new ArrayList<>();
     List<Source> estimated = new ArrayList<>();

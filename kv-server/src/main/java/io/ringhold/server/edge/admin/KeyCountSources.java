@@ -140,7 +140,7 @@ final class KeyCountSources {
           .orElse(0);
     }
 
-    /// Returns false: the count is an estimate, as this AVAILABLE replica may have missed a write.
+    /// Returns false: this replica may have missed a write, which its version would not show.
     @Override
     public boolean isExact() {
       return false;

@@ -59,7 +59,7 @@ public final class KeyspaceTotals {
     return new KeyCountCache.Part(count.getKeyspaceId(), arc.getShard(), Responses.arc(arc));
   }
 
-  /// Picks the more accurate of two nodes' counts of one shard, and marks it an estimate at best.
+  /// Picks the more accurate of two nodes' counts of one shard; EXACT is downgraded to ESTIMATE.
   private static Amount either(Amount one, Amount other) {
     Amount better = one.getAccuracyValue() <= other.getAccuracyValue() ? one : other;
     return plus(better, Amount.newBuilder().setAccuracy(Accuracy.ESTIMATE).build());

@@ -87,7 +87,8 @@ final class NodeStatusReports {
     return one.build();
   }
 
-  /// Merges the inputs into one status per shard. A quarantined replica that reopens is in both.
+  /// Returns one status per shard from the open replicas and the problems of the quarantined ones.
+  /// A shard is in both inputs if it has just reopened; it then keeps its `reported` status.
   static List<ReplicaStatus> onePerShard(
       List<ReplicaStatus> reported, Map<Integer, String> quarantined) {
     Map<Integer, ReplicaStatus> byShard = new LinkedHashMap<>();

@@ -67,7 +67,7 @@ public record NodeStatusSurvey(ClusterState state, Map<String, StatusResponse> b
     return answers;
   }
 
-  /// Returns the shards on a node's disk; null if the node is silent, or is starting or stopping.
+  /// Returns the shards on a node's disk; null if the node did not answer or is not serving.
   @Nullable List<Integer> heldBy(String storeId) {
     StatusResponse answer = described().get(storeId);
     return answer == null ? null : answer.getHeldList();

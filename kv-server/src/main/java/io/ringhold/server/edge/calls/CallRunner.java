@@ -86,7 +86,8 @@ public final class CallRunner {
     }
   }
 
-  /// Runs a read-only handler. If its response exceeds the memory budget, waits and reruns it once.
+  /// Runs a read-only handler on a virtual thread. If the memory budget has no room for its
+  /// response, it drops the response, waits for room, and runs the handler once more.
   ///
   /// @param expected the bytes to reserve before the handler begins
   public static <T extends MessageLite> void reading(
@@ -186,7 +187,7 @@ public final class CallRunner {
     return CallTracing.SPAN.get();
   }
 
-  /// Runs `requests` in the gRPC context `call`. Their reads share ReadIndex checks in `readBatch`.
+  /// Runs `requests` in the gRPC context `call`. Reads in one `readBatch` share ReadIndex checks.
   public static void together(Context call, ReadBatch readBatch, Runnable requests) {
     call.withValue(READ_BATCH, readBatch).run(requests);
   }

@@ -53,8 +53,9 @@ public class HttpCalls {
     this.tracing = tracing;
   }
 
-  /// @param abort closes the connection of a stalled client whose memory others need
-  /// @throws Failure when the caller may not call the method, or there is no memory
+  /// Authenticates an HTTP request as if it called the gRPC `method`, and opens its memory account.
+  /// Throws a [Failure] if the caller may not call that method, or if there is no memory. `abort`
+  /// is run to close the connection of a stalled client whose memory others need.
   public Call begin(
       Channel channel, MultiMap headers, MethodDescriptor<?, ?> method, Runnable abort) {
     Context caller =

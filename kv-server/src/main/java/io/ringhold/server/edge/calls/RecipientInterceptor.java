@@ -59,7 +59,7 @@ public class RecipientInterceptor implements ServerInterceptor {
     }
   }
 
-  /// Whether this is `Admin/Status` on a node that is not serving. It skips the cluster id check.
+  /// Whether this is `Admin/Status` on a node that is not serving; no cluster id is checked then.
   private boolean asksWhyNotServing(ServerCall<?, ?> call) {
     String method = call.getMethodDescriptor().getFullMethodName();
     return nodes.servingOrNull() == null

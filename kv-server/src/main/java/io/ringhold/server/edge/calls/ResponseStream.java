@@ -42,7 +42,7 @@ public final class ResponseStream<T extends MessageLite> {
     sendNow(answer);
   }
 
-  /// Sends a response without waiting. First reserve its memory and call [#awaitTaken].
+  /// Sends a response at once. The caller must have called [#awaitTaken] and reserved its memory.
   ///
   /// @throws io.ringhold.server.failure.Failure when the client's login is no longer valid
   public void sendNow(T answer) {

@@ -62,7 +62,7 @@ public class ConnectionLimiter {
     }
   }
 
-  /// Records that an authenticated user has made a call on this connection.
+  /// Marks the connection of `call` as just used. Its first call also logs it in, as `user`'s.
   public void used(Attributes call, String user) {
     used(
         new Ends(

@@ -20,7 +20,7 @@ import java.util.Optional;
 /// caller is authenticated on each call.
 @ApplicationScoped
 public class GrpcServerTls implements ServerBuilderCustomizer<VertxServerBuilder> {
-  /// The burst that a client may send before it logs in: a TLS handshake and the first headers.
+  /// The bytes that a client may send at once before it logs in: a TLS handshake and first headers.
   static final int BYTES_BEFORE_LOGIN = 16 * 1024;
 
   private final Optional<Certificates> certificates;

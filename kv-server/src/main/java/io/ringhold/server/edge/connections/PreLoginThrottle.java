@@ -14,7 +14,7 @@ import java.util.concurrent.TimeUnit;
 final class PreLoginThrottle extends ChannelDuplexHandler {
   static final int BYTES_PER_SECOND = 4 * 1024;
 
-  /// The time left to log in for a client that exceeds the pre-login byte limit; then it is closed.
+  /// How long a client that has sent too much before its login may stay connected without a login.
   static final int CLOSE_AFTER_SECONDS = 2;
 
   private final Channel channel;

@@ -26,7 +26,7 @@ import org.eclipse.microprofile.config.inject.ConfigProperty;
 /// handler to its listening sockets.
 @Singleton
 class WebPorts {
-  /// The pre-login burst limit. It fits a TLS handshake with the longest URL, or the web console.
+  /// The most bytes at once before a login: a TLS handshake and the longest URL, or the console.
   private static final int BYTES_BEFORE_LOGIN = 64 * 1024;
 
   /// The name under which `WebTls` gives Quarkus the certificates.

@@ -202,7 +202,8 @@ final class ApiRequest {
     return fenced(versionCondition());
   }
 
-  /// If the parameter `fence` names a lease, returns `also` and "that lease is held"; else `also`.
+  /// Returns the condition `also`. If the query has `fence=LEASE:TOKEN`, the result also requires
+  /// that the lease is held with that token, and with `attach=true` it attaches the key to it.
   Condition fenced(Condition also) {
     if (!isGiven("fence") && !flag("attach")) {
       return also;

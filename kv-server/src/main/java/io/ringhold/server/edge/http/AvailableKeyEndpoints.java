@@ -22,8 +22,8 @@ import java.util.stream.Stream;
 record AvailableKeyEndpoints(NodeHolder nodes) {
   private static final String CONTEXT = "Ringhold-Context";
 
-  /// Whether the request is for an AVAILABLE keyspace or has an option that only those support.
-  /// False if it has a STRONG-only option ([KeyEndpoints] explains that error); throws if both.
+  /// Whether this class serves the request: it has no STRONG-only option, and it names an AVAILABLE
+  /// keyspace or has an AVAILABLE-only option. Throws if it has options of both kinds.
   boolean takes(ApiRequest request) throws InterruptedException {
     if (Stream.of("ttl", "fence", "attach", "level", "pointer").anyMatch(request::isGiven)
         || Stream.of("If-Match", "If-None-Match", "Idempotency-Key").anyMatch(request::has)) {

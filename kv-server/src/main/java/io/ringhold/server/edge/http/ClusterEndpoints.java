@@ -124,7 +124,7 @@ record ClusterEndpoints(NodeHolder nodes) {
     return ApiResponse.json(members(MetaLeaderRouter.call(nodes.serving(), method, request, verb)));
   }
 
-  /// Converts a message to JSON. Protobuf's JsonFormat would write 64-bit numbers as strings.
+  /// Converts a message to a map for JSON. JsonFormat would write 64-bit numbers as strings.
   private static Map<String, Object> members(Message message) {
     Map<String, Object> members = new LinkedHashMap<>();
     for (var field : message.getDescriptorForType().getFields()) {

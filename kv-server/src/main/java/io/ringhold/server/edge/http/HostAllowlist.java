@@ -19,8 +19,8 @@ record HostAllowlist(String listensOn, List<String> listed, boolean isInPod) {
   /// Matches Kubernetes Service names, which a sidecar proxy sends as `Host`. No website has one.
   private static final Pattern SERVICE = Pattern.compile("[^.]+|.+\\.svc(\\.cluster\\.local)?");
 
-  /// @param host the value of the `Host` header
-  /// @param arrivedAt the address of this node that the connection was made to
+  /// Throws if the `Host` header, `host`, has a name that this node must not answer to. `arrivedAt`
+  /// is the address of this node that the connection was made to.
   void require(String host, String arrivedAt, boolean isEncrypted) {
     String name = host.replaceFirst(":\\d+$", "").toLowerCase(ROOT);
     if (!isOwn(name) && isGuarded(name, arrivedAt, isEncrypted)) {

@@ -125,7 +125,8 @@ class HttpApi {
     route(route, counterpart, handler);
   }
 
-  /// @param route the method, the path, and the names of the parameters
+  /// Registers an endpoint for a `route` such as `GET kv/*?key&level`, which lists all parameters.
+  /// It gets the permission, admission control and metrics of the gRPC method `counterpart`.
   private void route(String route, MethodDescriptor<?, ?> counterpart, Endpoint.Responder handler) {
     List<String> words = List.of(route.split("[ ?&]", -1));
     var endpoint = new Endpoint(counterpart, Set.copyOf(words.subList(2, words.size())), handler);

@@ -34,7 +34,6 @@ final class HttpErrors {
         "there is no such path. Those of the API begin with /api/v1/, and /api.html lists them");
   }
 
-  /// Sends the error response for a request that reaches no endpoint.
   static Future<Void> send(HttpServerResponse response, int status, Failure failure) {
     ApiResponse reply = of(status, failure.facts());
     reply.headers().forEach(response::putHeader);

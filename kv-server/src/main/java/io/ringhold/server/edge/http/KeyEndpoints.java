@@ -193,8 +193,8 @@ record KeyEndpoints(NodeHolder nodes, AvailableKeyEndpoints siblings) {
     }
   }
 
-  /// Returns the body as a merge patch. It refuses a JSON Patch (RFC 6902), whose array would
-  /// replace the value. The body is checked too, as curl users send both as a form or as JSON.
+  /// Parses the body as a JSON merge patch. It refuses a JSON Patch (RFC 6902), whose array would
+  /// replace the value. It detects one by `Content-Type` or by shape, as curl users mislabel it.
   private static JsonText mergePatch(ApiRequest request) {
     JsonText patch = request.json();
     if (request.header("Content-Type").toLowerCase(Locale.ROOT).contains("json-patch")

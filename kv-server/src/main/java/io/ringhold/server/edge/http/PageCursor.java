@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param snapshot null if the request uses none, and empty if it is still to be taken
 record PageCursor(Bytes resume, @Nullable String snapshot) {
-  /// @param snapshot the snapshot of the previous page; empty if it has none
+  /// Returns the next page's cursor. `snapshot` is the previous page's token, or empty for none.
   static PageCursor after(Bytes resume, String snapshot) {
     return new PageCursor(resume, snapshot.isEmpty() ? null : snapshot);
   }

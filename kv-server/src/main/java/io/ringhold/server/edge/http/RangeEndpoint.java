@@ -58,7 +58,8 @@ record RangeEndpoint(NodeHolder nodes) implements Endpoint.Handler {
     }
   }
 
-  /// Returns the scan options. The range is the intersection of `prefix`, `from`, `to`, `cursor`.
+  /// Parses the scan options. The range is the intersection of `prefix`, `from` and `to`, less what
+  /// the pages before `cursor` have covered. `tag` checks that the cursor is from this cluster.
   static PagedScan.Options options(ApiRequest request, CursorTag tag, long limit) {
     boolean reverse = request.flag("reverse");
     PageCursor cursor =

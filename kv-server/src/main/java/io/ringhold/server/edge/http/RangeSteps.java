@@ -10,7 +10,7 @@ import java.util.function.Function;
 final class RangeSteps {
   private RangeSteps() {}
 
-  /// Counts or deletes parts of a range while `goesOn` is true. If a step after the first is
+  /// Counts or deletes a range in steps: one, and more while `goesOn` is true. If a later step is
   /// refused, it returns the progress so far, as the error would claim that nothing was changed.
   ///
   /// @param from runs the step that begins at a cursor

@@ -51,7 +51,6 @@ final class PipelineHandler implements StreamObserver<PipelineRequest> {
     this.responder = new PipelineResponder(client, batcher::isBusy);
   }
 
-  /// Serves a call that consists of this one message.
   void run(PipelineRequest request) {
     accept(request, onlyPlainWrites(request))
         .ifPresent(begin -> MessageBatcher.beginAlone(request.getRequestsCount(), begin));

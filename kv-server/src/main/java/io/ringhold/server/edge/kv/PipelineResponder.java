@@ -31,14 +31,14 @@ final class PipelineResponder {
 
   private int unanswered;
 
-  /// The number of request messages whose memory is still reserved. Freed once all are answered.
+  /// The number of request messages that hold memory, which is freed when no request is unanswered.
   private int messagesInMemory;
 
   private boolean isSending;
   private @Nullable Runnable ending;
 
-  /// Whether the call has had requests other than plain writes. Their responses may be large, so a
-  /// virtual thread sends them instead of a shard's thread.
+  /// Whether the call has had requests other than puts, deletes and edits. Their responses may be
+  /// large, so a virtual thread sends them instead of a shard's thread.
   private volatile boolean hasValues;
 
   PipelineResponder(StreamObserver<PipelineResponse> client, BooleanSupplier isBusy) {

@@ -61,8 +61,8 @@ public final class AdaptiveConcurrencyLimiter {
     sawAbandoned.set(true);
   }
 
-  /// Raises the limit after a short queueing delay, and lowers it after two long ones in a row: one
-  /// may be just a pause or a burst. One thread calls it about ten times a second.
+  /// Takes a sample of the queueing delay; one thread does so about ten times a second. A short one
+  /// raises the limit. Only two long ones in a row lower it, as one may be a pause or a burst.
   public void measured(Duration wait) {
     boolean waits = wait.compareTo(WAIT_MAX) > 0;
     int lowest =
@@ -75,7 +75,7 @@ public final class AdaptiveConcurrencyLimiter {
     waitedBefore = waits;
   }
 
-  /// Like [#measured], but ignores short delays: a starting node is fast only as it refuses calls.
+  /// Like [#measured], but ignores short delays, which a starting node owes to refusing all calls.
   void measuredWhileStarting(Duration wait) {
     if (wait.compareTo(WAIT_MAX) > 0) {
       measured(wait);

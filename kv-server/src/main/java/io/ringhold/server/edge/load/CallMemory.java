@@ -139,7 +139,7 @@ public final class CallMemory extends ServerStreamTracer implements ResponseMemo
     return refused;
   }
 
-  /// Raises the reservation to what the call needs; false if no room. `inAnyCase` ignores limits.
+  /// Reserves what the call still needs, and says whether it could. `inAnyCase` ignores the budget.
   private boolean fits(boolean inAnyCase) {
     long missing = request + answer - taken;
     if (missing <= 0 || users == 0) {
@@ -185,8 +185,8 @@ public final class CallMemory extends ServerStreamTracer implements ResponseMemo
     }
   }
 
-  /// Runs one of several requests of this call with a memory account of its own, which [#current]
-  /// returns meanwhile. That account lasts until its [#taken] or the end of the call.
+  /// Runs one of several requests of this call with a new memory account, which [#current] returns
+  /// meanwhile. That account is closed when [#taken] is called on it, or when the call ends.
   public void part(Runnable request) {
     CallMemory part = new CallMemory(budget);
     synchronized (this) {
@@ -328,8 +328,8 @@ public final class CallMemory extends ServerStreamTracer implements ResponseMemo
     return true;
   }
 
-  /// Reserves memory for a response that is already built. It waits long enough for stalled calls
-  /// to be cancelled, because failing would make the client fetch the stream's earlier data again.
+  /// Reserves memory for a built response in place of the previous one. If need be, it waits until
+  /// stalled calls are cancelled, as a failure would make the client fetch the whole stream again.
   public void holds(long bytes) throws InterruptedException {
     shrinksTo(0);
     try {

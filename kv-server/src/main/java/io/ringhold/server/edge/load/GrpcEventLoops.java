@@ -35,8 +35,8 @@ public class GrpcEventLoops {
     }
   }
 
-  /// Adds an event loop by starting another gRPC server on the same address. The first server's
-  /// services, interceptors and TLS still apply to all connections. Returns the verticle's id.
+  /// Starts another gRPC server on the same address, on a new event loop that first runs `onLoop`.
+  /// The first server's services, interceptors and TLS still apply. Returns the verticle's id.
   static Future<String> addLoop(Vertx owner, String host, int port, Runnable onLoop) {
     return owner.deployVerticle(
         new AbstractVerticle() {

@@ -14,7 +14,7 @@ import java.util.function.Consumer;
 /// Most clients send again as soon as they have an answer. So a batch begins when it has nearly as
 /// many messages as were lately under way, or after a time that grows with the node's load.
 public final class MessageBatcher {
-  /// A message with this many requests or more joins a waiting batch if any, and else runs at once.
+  /// A message with this many requests or more opens no batch: it joins one or begins at once.
   static final int MESSAGE_REQUESTS_ENOUGH = 12;
 
   /// How many requests must be in flight for a one-request message to open a batch and wait. A few
@@ -85,7 +85,7 @@ public final class MessageBatcher {
 
   private final Timer timer;
 
-  /// The number of unanswered requests on this node, except those started by [#beginAlone].
+  /// The number of unanswered requests in this batcher's batches; [#beginAlone] adds none.
   private final AtomicInteger unanswered = new AtomicInteger();
 
   private volatile Duration delay = Duration.ZERO;
@@ -112,6 +112,7 @@ public final class MessageBatcher {
 
   /// Runs `begin` for a client's message: at once, or on a busy node later in a batch with others.
   ///
+  /// @param writes whether all its `requests` are writes, for which a batch waits twice as long
   /// @param left the time until its deadline
   /// @param begin must neither block nor throw
   public void submit(int requests, boolean writes, Duration left, Consumer<Batch> begin) {

@@ -109,7 +109,8 @@ record AskShardsHandler(
       };
     }
 
-    /// Sends a response. Small ones from one [BatchingScope] (one log entry, say) share a message.
+    /// Sends a response, whose memory account is `part`. A small one waits for the end of the
+    /// current [BatchingScope] (one log entry, say), so that those of that scope share a message.
     private synchronized void send(AskShardsResponse reply, CallMemory part) {
       ready.add(new Ready(reply, part));
       if (reply.getSerializedSize() > HELD_BYTES_MAX || !BatchingScope.afterwards(this::flush)) {

@@ -78,7 +78,8 @@ final class ClusterStateCalls {
         : ReadStateResponse.getDefaultInstance();
   }
 
-  /// Changes the cluster document if this node leads the meta group, or forwards to the leader.
+  /// If this node leads the meta group, commits `change` and returns `answer` of the new document.
+  /// Otherwise returns the result of `passOn`, which sends the request to the leader.
   static <T> T change(
       ServingNode node,
       Function<ClusterState, ClusterDecision> change,

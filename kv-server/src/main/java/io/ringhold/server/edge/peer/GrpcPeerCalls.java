@@ -247,7 +247,7 @@ public record GrpcPeerCalls(String cluster, PeerClients peers) implements Contro
         .build();
   }
 
-  /// Sends a command to a leader. Returns null on success, or else why it failed or got no reply.
+  /// Returns null on success, else the RPC's error or the non-empty problem that `call` returns.
   private @Nullable String order(
       Member leader, Duration time, Function<PeerGrpc.PeerBlockingStub, String> call) {
     try {

@@ -117,7 +117,8 @@ public record RaftPortCalls(NodeHolder nodes) implements RaftNodeHooks {
     return response.build();
   }
 
-  /// Returns the kinds of writes that the disk had no room for at its last poll. It never blocks.
+  /// Returns the kinds of writes that the disk had no room for at its last poll, and whether a
+  /// shard needs this node for a majority of voters with room. It never blocks.
   private static DiskRoom diskRoom(ServingNode node) {
     return new DiskRoom(
         Stream.of(DiskUse.values())
@@ -126,7 +127,7 @@ public record RaftPortCalls(NodeHolder nodes) implements RaftNodeHooks {
         node.raft().peerDisks().needsThisNode());
   }
 
-  /// Whether a replica's term can be trusted. A rolled-back disk may have lost a higher term.
+  /// Whether enough voters have ruled out a rollback of this disk, which could hide a higher term.
   private boolean knowsTermOf(Replica replica) {
     DiskRollbackDetector detector = nodes.detectorOrNull();
     return detector == null || detector.isClearedAmong(replica.voterStoreIds());
