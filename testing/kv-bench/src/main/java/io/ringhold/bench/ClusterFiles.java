@@ -22,8 +22,8 @@ final class ClusterFiles {
     return "node-" + node;
   }
 
-  /// Copies a stopped cluster without its servers' logs. Tables never change, so they become hard
-  /// links if both directories are on one file system.
+  /// Copies a stopped cluster's directory, except the `server.log` files. SSTables never change, so
+  /// they are hard-linked instead if both directories are on one file system.
   static void copy(Path from, Path to) throws IOException {
     Files.createDirectories(to);
     boolean canLink = Files.getFileStore(from).equals(Files.getFileStore(to));
@@ -41,12 +41,12 @@ final class ClusterFiles {
     }
   }
 
-  /// Returns the size of a running node's files, without `log/`. Hard links to a file count once.
+  /// Returns a running node's disk use, without its text logs in `log/`. Hard links count once.
   static long bytes(Path cluster, int node) throws IOException {
     return bytes(cluster.resolve(nodeName(node)));
   }
 
-  /// Returns the size of all files of a running node's storage engine, also of unfinished ones.
+  /// Returns the total size of a running node's storage engine files, including half-written ones.
   static long tableBytes(Path cluster, int node) throws IOException {
     return bytes(cluster.resolve(nodeName(node), "shards"));
   }

@@ -85,7 +85,7 @@ final class ClusterMonitor implements AutoCloseable {
     thread = Thread.ofPlatform().name("bench-monitor").daemon().start(this::watch);
   }
 
-  /// Prepares for a planned stop: scrapes the node's metrics, and no longer fails when it exits.
+  /// Call this before stopping a node. It saves the node's metrics, and makes its exit no failure.
   void expectStop(int node) {
     scrape(node);
     running.remove(node);
@@ -117,13 +117,13 @@ final class ClusterMonitor implements AutoCloseable {
         longestPause);
   }
 
-  /// Returns the successful requests of the writers, also those from before the monitor began.
+  /// Counts the writers' successful requests, including those from before the monitor began.
   long succeededInAll() {
     return writesBefore.succeeded() + writes().succeeded();
   }
 
-  /// Scrapes all nodes, and returns the table bytes that they have sent and received since the
-  /// monitor began, with the peaks of heap and disk use.
+  /// Scrapes all nodes. It returns the SSTable bytes that they have copied to and from each other
+  /// since the monitor began, the peak heap use, and the peak disk ratio of [#compareDisk].
   LargeResult.Nodes nodes() {
     scrapeAll();
     synchronized (this) {
@@ -132,7 +132,7 @@ final class ClusterMonitor implements AutoCloseable {
     }
   }
 
-  /// Sleeps, but throws within a second if a node exits unexpectedly or the monitoring fails.
+  /// Sleeps, but checks each second for a [#failure], such as a node's exit, and throws it.
   void sleep(Duration duration) throws IOException, InterruptedException {
     long end = System.nanoTime() + duration.toNanos();
     for (long left = duration.toNanos(); left > 0; left = end - System.nanoTime()) {

@@ -50,9 +50,9 @@ final class ColdReadsTrial {
   private final List<Row> rows = new ArrayList<>();
   private long failed;
 
-  /// @param cold callers of all records, with [#CLIENTS] clients
-  /// @param cached callers of one record
-  /// @param measured the time for each rate
+  /// @param cold a load generator for all records, with [#CLIENTS] clients
+  /// @param cached a load generator for a single record, which therefore stays cached
+  /// @param measured how long each throughput is measured
   ColdReadsTrial(
       RingholdCluster cluster,
       DiskModel disk,
@@ -161,7 +161,6 @@ final class ColdReadsTrial {
         count * 1e9 / nanos, tally.nanos.getValueAtPercentile(99) / 1e6, (double) reads / count);
   }
 
-  /// Returns the sum of the terms of all Raft groups, on the node where it is highest.
   private long terms() throws IOException {
     return cluster.metrics().stream()
         .mapToLong(page -> page.sum("ringhold_raft_term"))

@@ -18,9 +18,9 @@ record DiskBench(LargeOptions options, DiskModel disk) {
   private static final int WRITTEN_MEGABYTES = 6_144;
   private static final int SMALL_RECORD_BYTES = 100;
 
-  /// Returns the result of each checkout, in their order.
+  /// Runs the scenario on the servers of each Git checkout, and returns the results in that order.
   ///
-  /// @param checkouts this checkout last, after the one that it is compared with, if there is one
+  /// @param checkouts the baseline checkout, if there is one, and then the checkout under test
   List<DiskResult> run(DiskScenario scenario, List<LargeClusters> checkouts)
       throws IOException, InterruptedException, ExecutionException {
     List<List<WriteGates.PutsRound>> puts =

@@ -21,7 +21,7 @@ final class DiskModel {
   ///
   /// @param cacheBytes the size of its page cache
   record Volume(long bytesPerSecond, Duration latency, long cacheBytes) {
-    /// Switches the model off, which leaves the disk and the page cache of the machine.
+    /// Switches the disk simulation off, so that processes use the real disk and page cache.
     static final Volume UNMODELLED = new Volume(0, Duration.ZERO, 0);
   }
 
@@ -52,7 +52,7 @@ final class DiskModel {
   private final Path file;
   private final LongBuffer shared;
 
-  /// @param home the root of the checkout
+  /// Compiles the disk simulator of the checkout `home` into `directory`. It is off until [#set].
   DiskModel(Path home, Path directory) throws IOException, InterruptedException {
     library = directory.toAbsolutePath().resolve("disk-model.so");
     file = library.resolveSibling("disk-model");
@@ -92,7 +92,7 @@ final class DiskModel {
     }
   }
 
-  /// Returns the environment variables that put a process under the model.
+  /// Returns the environment variables that make a process use the simulated disk.
   Map<String, String> variables() {
     return Map.of("LD_PRELOAD", library.toString(), "DISK_MODEL", file.toString());
   }

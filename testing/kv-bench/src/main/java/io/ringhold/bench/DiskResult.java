@@ -55,7 +55,7 @@ record DiskResult(String store, DiskScenario scenario, List<Row> rows) implement
     }
   }
 
-  /// Formats a figure for a reader: a whole or large number without decimals, others with two.
+  /// Formats a figure without decimals if it is whole or at least 100, and otherwise with two.
   static String number(double value) {
     return String.format(
         Locale.ROOT, value >= 100 || value == Math.rint(value) ? "%,.0f" : "%.2f", value);

@@ -47,7 +47,7 @@ final class GoCallers implements Callers {
     }
   }
 
-  /// Starts the Go load generator with two clients and `callers` concurrent callers for each node.
+  /// Starts the Go load generator. Per node it has two clients and `callers` requests in flight.
   static GoCallers perNode(Path home, List<RingholdCluster> clusters, Records records, int callers)
       throws IOException {
     List<String> arguments =

@@ -20,7 +20,6 @@ record HttpPage(String text) {
     }
   }
 
-  /// Sums the values of the Prometheus series whose lines begin with `prefix`; 0 if there is none.
   long sum(String prefix) {
     return (long)
         text.lines()

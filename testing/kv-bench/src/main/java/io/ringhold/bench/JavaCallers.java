@@ -12,7 +12,7 @@ final class JavaCallers implements Callers {
   private final int perNode;
   private List<ClosedLoop> loops = List.of();
 
-  /// Connects one client to each cluster, by calling `connect` with the cluster's endpoints.
+  /// Connects one client to each cluster. Each will keep `perNode` requests per node in flight.
   JavaCallers(
       Function<List<String>, Store> connect,
       List<RingholdCluster> clusters,

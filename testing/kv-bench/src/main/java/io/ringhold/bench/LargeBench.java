@@ -62,7 +62,8 @@ final class LargeBench {
     }
   }
 
-  /// Starts a cluster, and removes and runs scenarios from `left` while they can reuse it.
+  /// Starts a cluster, runs scenarios from the head of `left` on it until one cannot reuse it, and
+  /// deletes the cluster. The scenarios that ran are removed from `left`.
   private void runOnOneCluster(Deque<LargeScenario> left) throws IOException, InterruptedException {
     String label = left.getFirst().toString();
     boolean isSmall = left.getFirst() == LargeScenario.ENTRIES;

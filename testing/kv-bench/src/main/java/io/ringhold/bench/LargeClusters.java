@@ -51,7 +51,8 @@ final class LargeClusters {
     return GoCallers.scattered(general.home, cluster.endpoints(), data, clients);
   }
 
-  /// Loads a data set into a new cluster, stops it, and saves its files for [#startLoaded].
+  /// Loads a data set into a new cluster, stops it, and saves its files for [#startLoaded]. It
+  /// returns how much the first node's storage engine wrote for the load.
   TableWrites load(Dataset data) throws IOException, InterruptedException {
     RingholdCluster cluster = startEmpty("load", data);
     TableWrites writes;

@@ -144,12 +144,11 @@ final class LargeTrial {
     shardBytes = allShards * moved / state.shards().size();
   }
 
-  /// Returns the node name of every shard replica, so a node appears once for each that it holds.
   private static List<String> holders(ClusterState state) {
     return state.shards().stream().flatMap(shard -> shard.nodes().stream()).toList();
   }
 
-  /// Runs a step with replica copies limited to 16 MiB/s. Only a success restores the old limit.
+  /// Runs a step with replica copies limited to 16 MiB/s. If the step throws, the limit stays.
   private void limited(Step step) throws IOException, InterruptedException {
     long usual = cluster.admin().cluster().known().bytesPerSecond();
     cluster.administer("move", "limit", "--rate", LIMITED_RATE);
@@ -162,8 +161,8 @@ final class LargeTrial {
     monitor.expectRunning(node);
   }
 
-  /// Runs `begin`, waits until the condition holds, no replica moves and all nodes are healthy, and
-  /// adds the elapsed time and its writes to the recovery figures.
+  /// Runs `begin`, and waits until `condition` holds and the cluster is healthy with no replica
+  /// moving. The time for both, and the puts acknowledged in it, go into the recovery figures.
   private void recover(Step begin, BooleanSupplier condition)
       throws IOException, InterruptedException {
     ClusterMonitor.Writes first = monitor.writes();

@@ -91,7 +91,6 @@ record Overload(
     return nodes.stream().mapToLong(node -> node.sum(REFUSALS)).sum();
   }
 
-  /// Returns the sum of all shards' Raft terms, on the node where it is highest.
   private static long terms(List<HttpPage> nodes) {
     return nodes.stream().mapToLong(node -> node.sum("ringhold_raft_term{")).max().orElseThrow();
   }

@@ -48,7 +48,7 @@ final class Report {
     return line + ratios(row);
   }
 
-  /// Formats the first store's throughput as a multiple of each other's, and the target for etcd.
+  /// Formats the first store's throughput divided by each other store's, then any goal versus etcd.
   private static String ratios(Row row) {
     var rates = row.figures().values().stream().map(Figures::operationsPerSecond).toList();
     var ratios = new StringBuilder();
@@ -61,7 +61,6 @@ final class Report {
     return ratios.toString();
   }
 
-  /// Formats one line with the number of processors that each store's servers use without load.
   static String idleLine(Map<String, Double> processors) {
     return processors.entrySet().stream()
         .map(store -> String.format(Locale.ROOT, "%s %.3f", store.getKey(), store.getValue()))

@@ -60,7 +60,7 @@ final class RingholdCluster implements Cluster {
     }
   }
 
-  /// Starts the cluster that is in its directory, or a new one.
+  /// Starts a cluster. If its directory already holds one, that one is restarted with its data.
   ///
   /// @param name the name of the cluster in the report, and of its directory
   /// @param home the root of the checkout
@@ -96,7 +96,7 @@ final class RingholdCluster implements Cluster {
     }
   }
 
-  /// Adds nodes up to the planned cluster size, and waits for one rebalance after the last.
+  /// Adds nodes until there are [Setup#nodes], then rebalances once and waits for that to finish.
   void grow() throws IOException, InterruptedException {
     grow("add");
   }
@@ -223,7 +223,7 @@ final class RingholdCluster implements Cluster {
     return kv(words, "--data", directory().toString());
   }
 
-  /// Runs `kv` and returns its JSON output. The option and its value select the cluster.
+  /// Runs `kv <words> --json <option> <value>` and returns stdout. The option selects the cluster.
   private String kv(List<String> words, String option, String value)
       throws IOException, InterruptedException {
     var command = new ArrayList<>(List.of(home.resolve("kv").toString()));

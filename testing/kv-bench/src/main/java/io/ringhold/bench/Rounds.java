@@ -157,7 +157,7 @@ record Rounds(
     return subjects.stream().map(subject -> CpuTime.of(subject.pids())).toList();
   }
 
-  /// Returns the run with the median throughput, but with the failed requests of all runs.
+  /// Returns the run with the median throughput, but with the error count summed over all runs.
   static Figures median(List<Figures> runs) {
     var sorted =
         runs.stream().sorted(Comparator.comparingDouble(Figures::operationsPerSecond)).toList();

@@ -94,7 +94,6 @@ final class ScalingPlot {
     return rows.stream().anyMatch(row -> row.control().isPresent());
   }
 
-  /// Returns the capacity that linear scaling would give; without a control, the measured one.
   private static double linear(ScalingRow row) {
     return row.linearCapacity().orElse(row.cluster().capacity());
   }

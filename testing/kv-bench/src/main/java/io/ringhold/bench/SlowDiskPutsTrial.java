@@ -28,7 +28,7 @@ final class SlowDiskPutsTrial {
     this.data = data;
   }
 
-  /// Returns the rounds of each checkout, in the order of the checkouts.
+  /// Measures puts on each checkout's node in turns. Returns one list of rounds for each checkout.
   List<List<PutsRound>> run(List<LargeClusters> checkouts)
       throws IOException, InterruptedException {
     Duration measured = options.duration(SECONDS_IN_ALL).dividedBy(ROUNDS);

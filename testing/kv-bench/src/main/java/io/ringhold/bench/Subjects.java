@@ -113,8 +113,8 @@ final class Subjects implements AutoCloseable {
     return subject;
   }
 
-  /// Writes the records into newly started servers. If JVM warm-up is measured, it also takes the
-  /// early rate, and then waits for idle JIT compilers so that they do not slow the next store.
+  /// Writes the records into new servers. If JVM warm-up is benchmarked, it also measures their
+  /// early throughput, and waits for idle JIT compilers so that they do not slow the next store.
   private void loadNewServers(Subject subject) throws InterruptedException, ExecutionException {
     if (options.runs(Part.WARMUP)) {
       earlyRates.add(WarmUp.begin(subject, options.records(), options.goClients.getFirst()));

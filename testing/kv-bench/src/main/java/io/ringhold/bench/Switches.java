@@ -23,7 +23,7 @@ record Switches(Map<Path, Long> byThread) {
     return COUNT.matcher(status).results().mapToLong(count -> Long.parseLong(count.group(1))).sum();
   }
 
-  /// Sums the context switches since `before` over the live threads; empty if none is known.
+  /// Sums each thread's context switches since `before`; empty if this sample has no threads.
   OptionalLong since(Switches before) {
     return byThread.entrySet().stream()
         .mapToLong(now -> now.getValue() - before.byThread.getOrDefault(now.getKey(), 0L))

@@ -21,8 +21,9 @@ record TableWrites(
   /// The lowest expected put rate, from which the timeout follows.
   private static final int PUTS_PER_SECOND_MIN = 1_000;
 
-  /// Watches the first node while running writers make as many puts as the data set has records.
-  /// Then it stops the writers, flushes, and waits for the end of the compactions.
+  /// Measures the first node's SSTable writes. It waits until the running `writers` have made as
+  /// many puts as `data` has records, stops them, flushes, and waits for the compactions to end. It
+  /// throws if that takes longer than `giveUp` plus 1 ms for each record.
   static TableWrites measure(
       String label,
       RingholdCluster cluster,

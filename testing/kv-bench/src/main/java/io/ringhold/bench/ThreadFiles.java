@@ -10,7 +10,7 @@ import java.util.Map;
 final class ThreadFiles {
   private ThreadFiles() {}
 
-  /// Returns the text of `/proc/PID/task/TID/name` for each thread, by the thread's directory.
+  /// Reads the file `name` in each `/proc/PID/task/TID`, and maps that directory to its text.
   static Map<Path, String> read(long pid, String name) {
     Map<Path, String> texts = new HashMap<>();
     try (var threads = Files.newDirectoryStream(Path.of("/proc", Long.toString(pid), "task"))) {

@@ -25,7 +25,7 @@ record Usage(Tally tally, Duration time, List<Long> cpuMicros) {
     return tally.nanos.getTotalCount() * 1e9 / time.toNanos();
   }
 
-  /// Operations for each processor second of the busiest node.
+  /// Returns the cluster's operations divided by the processor seconds that its busiest node used.
   double capacity() {
     return tally.nanos.getTotalCount() * 1e6 / Math.max(1, Collections.max(cpuMicros));
   }

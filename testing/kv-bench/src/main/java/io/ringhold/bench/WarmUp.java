@@ -23,7 +23,7 @@ record WarmUp(String store, Cell cell, long operations, double initial, double e
     }
   }
 
-  /// Writes the records, loads the store until 30 s have passed, and measures its throughput. Call
+  /// Writes the records, sends load until 30 s after the call, and then measures throughput. Call
   /// it right after the servers start, because in a pause their JIT compilers would catch up.
   static Early begin(Subject subject, Records records, int goClients)
       throws InterruptedException, ExecutionException {

@@ -14,7 +14,8 @@ enum Workload implements Requests {
   SCAN,
   /// Puts and gets in equal numbers.
   MIX,
-  /// An increment of one key that all callers share. It needs a STRONG keyspace over gRPC.
+  /// An increment of a counter, which needs a STRONG keyspace over gRPC. Java callers all share one
+  /// counter, and Go callers take the data set's counters in turn.
   INCREMENT,
   /// Reads two accounts and writes both in a transaction, and retries after each conflict.
   TRANSFER;

@@ -29,7 +29,8 @@ final class WriteGates {
 
   private WriteGates() {}
 
-  /// @param liveBytes the keys and values of all records
+  /// Returns report rows that judge write amplification and disk use, for the first load and for
+  /// overwriting it. `liveBytes` is the size of the keys and values of all records.
   static List<Row> ofLargeRecords(TableWrites load, TableWrites overwrite, long liveBytes) {
     return List.of(
         amplification(LOAD, load).atMost(6).targetAtMost(AMPLIFICATION_TARGET),
@@ -49,7 +50,8 @@ final class WriteGates {
     return rows;
   }
 
-  /// @param other the rounds of the other checkout, which alternated with these
+  /// Returns report rows that judge the put rate, pauses and failures. `other` has the rounds of
+  /// the baseline checkout, if any, which alternated with `rounds` and are compared in pairs.
   static List<Row> ofSustainedPuts(List<PutsRound> rounds, Optional<List<PutsRound>> other) {
     double puts = mean(rounds, PutsRound::puts);
     double recordBytes = puts * LargeOptions.RECORD_BYTES;

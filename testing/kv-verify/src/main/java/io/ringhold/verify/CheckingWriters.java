@@ -164,6 +164,8 @@ public final class CheckingWriters implements AutoCloseable {
     }
 
     /// Records a failed write, and returns false if it may have been applied nevertheless.
+    /// `expected` says that its condition was meant to fail; any other refusal counts as a
+    /// contradiction.
     private boolean failed(String key, @Nullable String value, boolean expected, KvException e) {
       return switch (e.kind()) {
         case REFUSED -> {

@@ -24,7 +24,7 @@ public interface NodeEnvironment {
       return new Place(host, ports, Stream.concat(launcher.stream(), words.stream()).toList());
     }
 
-    /// Returns the gRPC and Raft addresses in the form of `RINGHOLD_MEMBERS`.
+    /// Returns `host:grpcPort/host:raftPort`, as in an entry of `RINGHOLD_MEMBERS`.
     String addresses() {
       return "%s:%d/%s:%d".formatted(host, ports.get(0), host, ports.get(1));
     }
@@ -33,7 +33,7 @@ public interface NodeEnvironment {
   /// Allocates the address, ports and launch command prefix for one more node.
   Place next() throws IOException;
 
-  /// Returns an environment in which all nodes use the loopback address, and can always connect.
+  /// Returns an environment that gives each node free ports on 127.0.0.1, and no command prefix.
   static NodeEnvironment loopback() {
     return () -> new Place("127.0.0.1", Ports.free(ProcessCluster.PORTS_PER_NODE), List.of());
   }

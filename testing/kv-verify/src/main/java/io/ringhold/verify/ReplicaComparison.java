@@ -42,7 +42,8 @@ public record ReplicaComparison(
     }
   }
 
-  /// Compares the hashes of each shard's replicas. The client's deadline must allow for catch-up.
+  /// Compares the hashes of each shard's replicas. The client's deadline must be long enough for a
+  /// lagging replica to catch up.
   public static ReplicaComparison of(KvClient client) {
     KvAdmin admin = client.admin();
     ClusterState state = retry("the state of the cluster", () -> state(admin), _ -> true);

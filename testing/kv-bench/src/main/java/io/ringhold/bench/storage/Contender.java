@@ -10,7 +10,7 @@ interface Contender extends AutoCloseable {
   /// Flushes the memtables, and waits for the pending compactions.
   void settle();
 
-  /// Looks up a key, copies its value into a buffer, and returns its length, or -1 if it is absent.
+  /// Copies a key's value into a buffer. Returns the value's length, or -1 if the key is absent.
   int get(byte[] key);
 
   /// Reads up to `rows` records from a key on, and returns the size of their keys and values.

@@ -77,7 +77,8 @@ final class RingholdContender implements Contender {
     awaitQuiet(POLL);
   }
 
-  /// Waits until write pressure is 0, and for `quiet` no compaction ended and no file size changed.
+  /// Waits until the engine does not throttle writes, and its number of compactions and total file
+  /// size have not changed over an interval of `quiet`.
   void awaitQuiet(Duration quiet) {
     Progress before;
     do {

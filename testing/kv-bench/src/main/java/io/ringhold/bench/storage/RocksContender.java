@@ -59,7 +59,7 @@ final class RocksContender implements Contender {
                   .setCacheIndexAndFilterBlocks(false));
     }
 
-    /// Changes the options to partitioned indexes and filters in the block cache, top level pinned.
+    /// Enables RocksDB's partitioned index and filter blocks, cached and with the top level pinned.
     Tuned partitioned() {
       var tables = (BlockBasedTableConfig) options.tableFormatConfig();
       options.setTableFormatConfig(

@@ -21,7 +21,8 @@ record Turns(int rounds) {
         engines, Contender::name, (engine, round) -> workload.measure(engine, data, nanos, round));
   }
 
-  /// Measures the engines after one unmeasured turn each, which warms up the JIT compiler.
+  /// Runs `turn` once on each engine to warm up the JIT compiler, and then measures all rounds. It
+  /// returns each engine's figures, by name, from the round with the median speed ratio.
   <E> Map<String, Figures> warmed(List<E> engines, Function<E, String> nameOf, Turn<E> turn) {
     engines.forEach(engine -> turn.of(engine, 0));
     return cold(engines, nameOf, turn);

@@ -39,7 +39,7 @@ public final class SiblingChecker {
 
   /// Describes the first response in one key's history that shows wrong or missing values, if any.
   ///
-  /// @param mayBeLost accepts the acknowledged writes whose only copy may have been on a lost disk
+  /// @param mayBeLost is true for writes that may be missing, as their only disk may have been lost
   public static Optional<String> violation(
       List<AvailableOperation> history, Predicate<AvailableOperation> mayBeLost) {
     var check = new SiblingChecker(history, mayBeLost);
@@ -101,8 +101,8 @@ public final class SiblingChecker {
         && !mayBeLost.test(write);
   }
 
-  /// Whether a response shows two acknowledged majority puts of one writer. With R + W > N, the
-  /// later put must supersede the earlier one.
+  /// Whether `shown` has two puts of one client that were both acknowledged with a majority quorum.
+  /// That is a violation: with R + W > N, the later put must supersede the earlier one.
   private boolean hasTwoOfOneWriter(BitSet shown) {
     Set<Integer> writers = new HashSet<>();
     return shown.stream()
@@ -116,7 +116,6 @@ public final class SiblingChecker {
         what + " " + some.stream().filter(others::get).mapToObj(at -> steps.get(at).id()).toList());
   }
 
-  /// Converts operation ids to a bit set, and skips the ids that are not in the history.
   private BitSet set(List<Long> ids) {
     var set = new BitSet();
     ids.stream().map(places::get).filter(Objects::nonNull).forEach(set::set);

@@ -53,8 +53,8 @@ final class BankChecker {
     return violations;
   }
 
-  /// Sums the account balances of each bank that a scan has certainly read atomically: all of the
-  /// bank's accounts are in the first page, and came from a single read of their shard.
+  /// Sums the balances of each bank that a scan read atomically: all its accounts are in the first
+  /// page, and the scan either covered only that bank, or read its shard once for that page.
   private Map<String, Long> seen(String prefix, Outcome.Ok scan) {
     List<Outcome.Found> entries = scan.entries();
     Map<String, Long> seen = new HashMap<>();

@@ -19,7 +19,8 @@ final class ExpiryBounds {
         : write.start() + Math.max(0, write.ttlNanos() - SLACK_NANOS);
   }
 
-  /// Returns the time by which a value must have expired; [Long#MAX_VALUE] without TTL or receipt.
+  /// Returns the time by which a value must have expired. It is [Long#MAX_VALUE] if the value has
+  /// no TTL, or if the write has no receipt, as when its outcome is unknown.
   static long latestEnd(KeyOperation.Write write) {
     return write.ttlNanos() == 0 || write.receipt() == null
         ? Long.MAX_VALUE

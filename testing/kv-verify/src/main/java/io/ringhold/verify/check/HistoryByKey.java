@@ -66,7 +66,8 @@ final class HistoryByKey {
     }
   }
 
-  /// Adds a [Verb] write to `changes` with its version (0 if unknown), unless it changed nothing.
+  /// Adds an increment, TTL or other [Verb] write to `changes`, with its version or 0 if that is
+  /// unknown. It skips the write if the response says that no key was affected.
   private void addVersions(Operation operation) {
     switch (operation.outcome()) {
       case Outcome.Ok ok when !ok.versions().isEmpty() ->

@@ -69,7 +69,8 @@ final class KeyOrderChecker {
     }
   }
 
-  /// Reports a violation if `access` has an older version than `other`, which it must have seen.
+  /// Reports a violation if `access` has an older version than `other`, which it must have seen for
+  /// the reason `why`. A write must have a strictly newer one.
   private void checkNotOlder(KeyOperation access, @Nullable KeyOperation other, String why) {
     if (other == null) {
       return;

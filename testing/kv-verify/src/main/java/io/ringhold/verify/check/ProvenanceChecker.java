@@ -34,8 +34,8 @@ final class ProvenanceChecker {
     return violations;
   }
 
-  /// Returns the first version that a write took, as its response or a later read shows, or 0 if
-  /// that is unknown.
+  /// Returns the version that a write gave to its first key, as its response or a later read shows,
+  /// or 0 if that is unknown. The further keys of a batch have the following versions.
   long firstVersion(Operation write) {
     if (write.outcome() instanceof Outcome.Ok ok) {
       return ok.versions().getFirst();

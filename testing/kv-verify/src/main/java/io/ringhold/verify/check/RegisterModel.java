@@ -44,8 +44,9 @@ final class RegisterModel {
   private final Map<Integer, Long> firstSeen = new HashMap<>();
   private long lastSeenAbsent = Long.MIN_VALUE;
 
-  /// Converts a key's operations to register steps. To keep the search small, a write of unknown
-  /// outcome is dropped if nothing saw its effect. Such a put must precede the first that saw it.
+  /// Converts a key's operations to register steps. To keep the search small, it drops a write of
+  /// unknown outcome if no operation saw its effect. If one saw the value of such a put, the put
+  /// must take effect before the first such operation ends.
   static List<Step> steps(List<KeyOperation> accesses) {
     var model = new RegisterModel();
     accesses.forEach(model::noteVersion);
@@ -80,8 +81,8 @@ final class RegisterModel {
     };
   }
 
-  /// Returns an optional deletion step for a write with a TTL, from its earliest expiry time on. It
-  /// is empty for other operations.
+  /// For a write with a TTL, returns a step that may, but need not, delete the value at any time
+  /// from its earliest expiry on. For other operations it returns empty.
   private Optional<Step> expiry(KeyOperation access) {
     if (!(access instanceof KeyOperation.Write write) || write.ttlNanos() == 0) {
       return Optional.empty();

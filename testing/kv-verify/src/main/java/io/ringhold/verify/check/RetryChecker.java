@@ -36,7 +36,6 @@ final class RetryChecker {
     return merged;
   }
 
-  /// Returns a violation for each request whose attempts got different responses.
   List<Violation> violations() {
     return violations;
   }

@@ -86,7 +86,7 @@ final class ShardVersions {
     return gaps.values();
   }
 
-  /// Returns the highest version in a gap between known writes or before the first; 0 without gaps.
+  /// Returns the highest version below the newest known write that no known write took, or 0.
   long lastMissing() {
     var last = gaps.lowerEntry(gaps.lastKey());
     return last == null ? 0 : last.getValue().last();

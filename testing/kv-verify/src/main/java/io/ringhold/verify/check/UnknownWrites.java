@@ -22,7 +22,7 @@ import java.util.stream.LongStream;
 
 /// Works out which shard versions each write of unknown outcome may have taken, if nobody read it.
 final class UnknownWrites {
-  /// How long after its client gave up a write may still be applied. No fault delays it longer.
+  /// How long a write may still be applied after its client gave up. No fault delays it longer.
   private static final long LATE_NANOS = Duration.ofMinutes(2).toNanos();
 
   /// How many later acknowledged writes prove that a client has stopped resending a request. A

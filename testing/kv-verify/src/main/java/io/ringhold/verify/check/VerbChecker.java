@@ -50,8 +50,8 @@ final class VerbChecker {
     return violations;
   }
 
-  /// Replays the operations on one key prefix, and describes the first wrong response, or a wrong
-  /// final scan (`scanned`, if there was one). It returns null if it finds neither.
+  /// Replays the operations on one key prefix, and describes the first wrong response or a wrong
+  /// final scan (`scanned`). It returns null if it finds neither, or reaches an unknown outcome.
   private @Nullable String objection(
       String folder, List<Operation> operations, @Nullable Map<String, String> scanned) {
     for (Operation operation : operations) {

@@ -92,8 +92,8 @@ final class VersionChecker {
     }
   }
 
-  /// Whether the writes of unknown outcome (`open`) can fill all gaps of up to `size` versions in
-  /// the shard's version sequence. It reports the first gap that they cannot fill.
+  /// Whether the writes of unknown outcome in `open` that have at most `size` keys can fill all
+  /// gaps of at most `size` versions. If not, it records a violation for the first unfilled gap.
   private boolean areExplained(long size, List<Open> open) {
     List<Open> coming = open.stream().filter(write -> write.left <= size).toList();
     var fitting = new PriorityQueue<>(Comparator.<Open>comparingLong(write -> write.before.to()));

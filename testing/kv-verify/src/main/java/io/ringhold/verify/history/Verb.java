@@ -13,7 +13,8 @@ import java.util.stream.Stream;
 /// @param keys the keys within the folder; for a request on a range, its prefix
 /// @param number what is put or added, or the hours to live
 public record Verb(Name name, String folder, List<String> keys, long number) implements Action {
-  /// The key prefix of all verbs. It sorts last, so these keys move no others to later scan pages.
+  /// The prefix of all keys that a [Verb] uses. It sorts after the other workloads' keys, so that a
+  /// full scan still returns those on the same pages.
   public static final String PREFIX = "verbs/";
 
   /// The prefix of the counter keys that all clients increment. Other verb keys have one client.
@@ -47,7 +48,7 @@ public record Verb(Name name, String folder, List<String> keys, long number) imp
     }
   }
 
-  /// Returns the full keys that this request may write, each of which then takes a version.
+  /// Returns the full keys that this request may write. Each written key takes one shard version.
   public List<String> writes() {
     Stream<String> written =
         switch (name) {

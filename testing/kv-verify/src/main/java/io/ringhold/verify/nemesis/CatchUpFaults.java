@@ -49,21 +49,22 @@ record CatchUpFaults(
   /// How many writes each round sends concurrently, so that the rate holds on a busy cluster.
   private static final int WRITES_PER_ROUND = 8;
 
-  /// The shortest round of writes. That gives up to 8 MB/s, while the slow follower receives 5.
+  /// The least duration of a round of writes: at most 8 MB/s, above the slow follower's 5 MB/s.
   private static final Duration ROUND = Duration.ofSeconds(1);
 
   private static final Duration WRITING_MAX = Duration.ofSeconds(25);
 
-  /// The number of 1 MB values stored in the shard. The follower's disk keeps room for a quarter of
-  /// them, so a new copy of the shard fits only after the stale replica is deleted.
+  /// The number of 1 MB values stored in the shard. The follower's disk is filled until a quarter
+  /// of that is free, so a new copy of the shard fits only after its stale replica is deleted.
   private static final int STORED_VALUES = 16;
 
-  /// The writes that the frozen follower misses: more than any node keeps in a small shard's log.
+  /// How many writes the frozen follower misses: more than the Raft log keeps, so it needs a copy.
   private static final int MISSED_WRITES = 96;
 
   private static final Duration TRUNCATION_MAX = Duration.ofSeconds(70);
 
-  /// How long the disk stays full. A node checks every 10 s whether to delete a stale replica.
+  /// How long the disk stays full after the node resumes. That covers the check, which a node makes
+  /// every 10 s, whether to delete a stale replica.
   private static final Duration FULL_FOR = Duration.ofSeconds(20);
 
   Fault slowFollower(NetworkNamespaces network) {
@@ -125,7 +126,7 @@ record CatchUpFaults(
   }
 
   private interface Injection {
-    /// @param tag a hash tag whose keys belong to a shard of which `node` is a follower
+    /// Harms `node`, and writes keys with the hash tag `tag`, whose shard has `node` as a follower.
     void run(ServerProcess node, String tag, Random random)
         throws IOException, InterruptedException;
   }
@@ -175,7 +176,7 @@ record CatchUpFaults(
     }
   }
 
-  /// Overwrites `keys` keys in rotation, until `writes` puts have succeeded or [#WRITING_MAX] ends.
+  /// Puts 1 MB values to `keys` keys in turn, until `writes` puts have succeeded or 25 s are over.
   private void write(String tag, int keys, int writes, Random random) throws InterruptedException {
     var succeeded = new AtomicInteger();
     long endNanos = System.nanoTime() + WRITING_MAX.toNanos();
