@@ -13,8 +13,8 @@ record ClockFaults(
     ProcessCluster cluster, FaketimeClocks clocks, VictimPicker victims, FaultLog log) {
   private static final int WRONG_MILLIS_MIN = 5_000;
 
-  /// The longest time that a node's clock stays wrong. A shard's time never goes back, so after a
-  /// clock is set back, the shard needs a minute to lag by more than the tolerated clock skew.
+  /// The longest time that a node's clock stays wrong. It is over a minute, as a shard's time never
+  /// goes back: after a clock is set back, it takes a minute to lag beyond the tolerated skew.
   private static final int WRONG_MILLIS_MAX = 100_000;
 
   List<Fault> faults() {

@@ -20,7 +20,8 @@ record DiskLossFaults(
     FaultLog log,
     Consumer<Violation> violations) {
   private interface Loss {
-    /// Wipes or rolls back the node's disk, restarts the node, and waits until it needs replacing.
+    /// Wipes or rolls back the node's disk, restarts the node, and waits until the cluster lists it
+    /// as waiting for `kv node replace`.
     void inflict(ServerProcess node) throws IOException, InterruptedException;
   }
 

@@ -7,7 +7,8 @@ import java.util.Random;
 /// @param weight how often it is drawn, compared with the others of its thread
 record Fault(FaultKind kind, String name, int weight, Injection injection) {
   interface Injection {
-    /// Injects the fault and heals it, also when interrupted. If it cannot run, it logs nothing.
+    /// Injects the fault and heals it, even if interrupted. If the fault is not possible now, it
+    /// returns without an entry in the [FaultLog].
     void run(Fault fault, Random random) throws Exception;
   }
 }

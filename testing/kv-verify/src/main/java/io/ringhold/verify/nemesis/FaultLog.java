@@ -156,7 +156,6 @@ public final class FaultLog implements AutoCloseable {
     }
   }
 
-  /// Whether this fault has been injected at least once without failing.
   synchronized boolean has(Fault fault) {
     return events.stream()
         .anyMatch(event ->

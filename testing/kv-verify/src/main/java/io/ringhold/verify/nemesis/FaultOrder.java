@@ -19,7 +19,7 @@ final class FaultOrder {
   private final Random random;
   private final Deque<Fault> next = new ArrayDeque<>();
 
-  /// Creates an order in which faults that have not been injected yet, as `took` tells, come first.
+  /// Creates an order that begins with the faults for which `took` (was injected) is still false.
   FaultOrder(List<Fault> faults, Predicate<Fault> took, Random random) {
     this.faults = List.copyOf(faults);
     this.took = took;
@@ -42,9 +42,9 @@ final class FaultOrder {
     return drawn;
   }
 
-  /// Whether to skip a fault in favour of kinds that have not run yet. In a run's overtime no kind
-  /// repeats. Before that only a repeated REOPEN is skipped, as it reserves nodes for so long that
-  /// other faults find none to hit.
+  /// Whether to skip a fault in favour of kinds that have not run yet. In overtime, when a run is
+  /// extended for those kinds, all others are skipped. Before that only a repeated REOPEN is, as it
+  /// reserves nodes for so long that other faults find none to hit.
   static boolean standsBack(
       Fault fault, List<Fault> allFaults, Predicate<Fault> took, boolean isOvertime) {
     return isOvertime

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /// Polls for a condition on behalf of a fault, and reports what it waits for. The timeout is long
 /// while other faults may interfere, and short once they are healed. Thread-safe.
 final class FaultWaiter {
-  /// The timeout of a wait while other faults run, whose 75 s freezes can block it for minutes.
+  /// The timeout of a wait while other faults run. It is long, as one freeze alone can last 75 s.
   static final Duration AMID_FAULTS = Duration.ofMinutes(8);
 
   static final Duration AFTER_FAULTS = Duration.ofSeconds(90);
@@ -80,7 +80,8 @@ final class FaultWaiter {
     shutdownAt = nanos.getAsLong();
   }
 
-  /// Polls `look` until it gives a value, reports long waits, and throws [GaveUp] on a timeout.
+  /// Calls `look` every `poll` until it finds a value, and throws [GaveUp] on a timeout. `what`
+  /// names the goal in progress messages, and `on` says who is to blame for a timeout.
   <T> T until(String what, On on, Duration poll, Supplier<Look<T>> look)
       throws InterruptedException {
     long began = nanos.getAsLong();

@@ -23,7 +23,7 @@ final class MembershipFaults {
   private static final int HOLD_MILLIS_MAX = 4_000;
   private static final int NODES_MORE_MAX = 2;
 
-  /// The most shards that splits create, since all their Raft groups share this machine.
+  /// Split faults stop at this many shards in total, since all Raft groups share this machine.
   private static final int SHARDS_MAX = 12;
 
   /// The longest random delay between the start of a voter change and the leader's disk failure.
@@ -40,7 +40,7 @@ final class MembershipFaults {
   private final int nodesAtFirst;
   private final Fault join = new Fault(FaultKind.MEMBERSHIP, "join", 1, (fault, _) -> join(fault));
 
-  /// Creates the faults. The GROW fault holds `newFaults` to keep other faults from beginning.
+  /// Creates the faults. No fault begins while `newFaults` is locked, which [#grow] makes use of.
   MembershipFaults(
       ProcessCluster cluster,
       RetryingAdmin admin,
@@ -79,8 +79,8 @@ final class MembershipFaults {
     }
   }
 
-  /// Doubles the number of nodes, once in a run, and rebalances. It then holds back new faults
-  /// until every node reports a replica, because a node that was just killed cannot report that.
+  /// Doubles the number of nodes, once in a run, and rebalances. Then it waits until each node's
+  /// status lists a shard replica, and blocks new faults meanwhile, as a killed node has no status.
   private void grow(Fault fault, Random random) throws IOException, InterruptedException {
     if (cluster.nodes().size() >= 2 * nodesAtFirst) {
       return;
@@ -149,8 +149,8 @@ final class MembershipFaults {
     }
   }
 
-  /// Waits until the cluster has settled, and returns whether every node holds every shard, so that
-  /// no replica could move. In that case it first lets a new node join.
+  /// Waits until the cluster has settled. If every node then holds every shard, so that no replica
+  /// could move, it lets a new node join and returns true. Otherwise it returns false.
   private boolean makeRoom() throws IOException, InterruptedException {
     admin.awaitSettled();
     boolean full = cluster.nodes().size() <= admin.awaitState().replication();
@@ -160,7 +160,7 @@ final class MembershipFaults {
     return full;
   }
 
-  /// Wraps a fault so that a node join runs instead if no node is free to receive a replica.
+  /// Wraps a fault so that a new node joins instead if every node already holds every shard.
   private Fault.Injection orJoin(Fault.Injection injection) {
     return (fault, random) -> {
       if (!makeRoom()) {
@@ -177,8 +177,8 @@ final class MembershipFaults {
     }
   }
 
-  /// Pauses all replica moves, orders a random one, and resumes them after up to 4 s. It orders
-  /// none if that shard already has an unfinished move, as the cluster would refuse a second.
+  /// Pauses replica moves, orders a random move, and lifts the pause after up to 4 s. It orders no
+  /// move if the chosen shard already has an unfinished one, as the cluster would refuse a second.
   private void pause(Fault fault, Random random) throws IOException, InterruptedException {
     ShardMove shift = anyShift(random);
     try (var _ = log.begin(fault, shift.toString(), Outage.NONE)) {
@@ -225,7 +225,7 @@ final class MembershipFaults {
     return admin.state().unfinishedMoves().stream().anyMatch(move -> move.shard() == shard);
   }
 
-  /// Moves a replica of a shard, and makes the leader's log writes fail meanwhile.
+  /// Moves a follower replica, and briefly fails the leader's file writes around the voter change.
   private void failLog(Fault fault, Random random) throws IOException, InterruptedException {
     makeRoom();
     // The victim may just have lost its shard to another fault. The next turn of this fault would

@@ -40,12 +40,12 @@ public final class Nemesis implements AutoCloseable {
   private static final int OVERLOAD_REST_MILLIS_MIN = 20_000;
   private static final int OVERLOAD_REST_MILLIS_MAX = 60_000;
 
-  /// The longest delay before the first fault of each kind, so that short runs have one of each.
+  /// The longest pause before the first fault of each kind. It lets short runs reach every kind.
   private static final int FIRST_REST_MILLIS_MAX = 500;
 
-  /// The run time budgeted for each fault of an injector thread. If a run lasts the thread's whole
-  /// budget, each of its faults must occur or the run is inconclusive. The budget allows a retry:
-  /// on a slow machine a kill takes 20 s, and a disk wipe 3 minutes in which no node is killed.
+  /// If a run lasts this long for each fault that an injector thread has, all those faults must
+  /// occur, or the run is inconclusive. The time allows for a retry: on a slow machine a kill takes
+  /// 20 s, and a disk wipe 3 minutes in which no node is killed.
   private static final Duration TIME_FOR_EACH = Duration.ofMinutes(2);
 
   /// How long an interrupted fault must have lasted to count as injected. A changed clock is
@@ -74,7 +74,7 @@ public final class Nemesis implements AutoCloseable {
   private final List<Thread> threads = new ArrayList<>();
   private final long createdAtNanos = System.nanoTime();
 
-  /// The injector threads that [#stop] does not interrupt, so a begun cluster change is finished.
+  /// The injector threads that [#stop] awaits without an interrupt, so that cluster changes finish.
   private final List<Thread> uninterruptedThreads = new ArrayList<>();
 
   private final List<Intended> intended = new ArrayList<>();
@@ -189,7 +189,8 @@ public final class Nemesis implements AutoCloseable {
     return at < STORM_MILLIS ? 0 : round - at;
   }
 
-  /// Adds an unstarted thread that injects the selected `faults`, pausing `restMillis` before each.
+  /// Adds to `threads` an unstarted thread that keeps injecting those of `faults` whose kind the
+  /// run has selected. `restMillis` gives the pause before each injection.
   private void add(
       List<Thread> threads, List<Fault> faults, ToLongFunction<Random> restMillis, long seed) {
     List<Fault> wanted = faults.stream().filter(fault -> kinds.contains(fault.kind())).toList();

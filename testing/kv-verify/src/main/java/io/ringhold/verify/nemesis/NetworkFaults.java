@@ -109,7 +109,7 @@ record NetworkFaults(
         random);
   }
 
-  /// Orders the nodes in a ring, in which each receives packets only from the next `size / 2`.
+  /// Cuts the network into a ring, in which each node hears only the next half of the nodes.
   private void ring(Fault fault, List<ServerProcess> nodes, Random random)
       throws IOException, InterruptedException {
     int size = nodes.size();

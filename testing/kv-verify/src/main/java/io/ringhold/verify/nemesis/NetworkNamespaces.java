@@ -85,7 +85,6 @@ public final class NetworkNamespaces implements NodeEnvironment, AutoCloseable {
     return List.of("ip", "netns", "exec", name(node), "setsid");
   }
 
-  /// Runs a command, whose words are separated by spaces, in the namespace of a node.
   private String in(int node, String command) throws IOException {
     return Shell.run(("ip netns exec " + name(node) + " " + command).split(" ", -1));
   }
@@ -120,7 +119,7 @@ public final class NetworkNamespaces implements NodeEnvironment, AutoCloseable {
     }
   }
 
-  /// Drops this share of the packets that are sent to a node.
+  /// Makes a node drop each incoming packet with the probability `share`, from 0 to 1.
   void lose(ServerProcess node, double share) throws IOException {
     String match = String.format(Locale.ROOT, "statistic --mode random --probability %.2f", share);
     in(homeOf(node), "iptables -w -A INPUT -i eth0 -m " + match + " -j DROP");

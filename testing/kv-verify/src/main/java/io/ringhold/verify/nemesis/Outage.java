@@ -30,7 +30,7 @@ public record Outage(Set<String> down, Set<Set<String>> apart) {
         nodes.stream().map(ServerProcess::name).collect(Collectors.toSet()), Set.of());
   }
 
-  /// Returns the outage of a partition, in which `hears(a, b)` is true if a receives b's packets.
+  /// Returns the outage of a network partition. `hears(a, b)` is true if a receives b's packets.
   static Outage between(
       Collection<ServerProcess> nodes, BiPredicate<ServerProcess, ServerProcess> hears) {
     var apart = new HashSet<Set<String>>();

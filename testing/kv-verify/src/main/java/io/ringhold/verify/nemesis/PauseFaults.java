@@ -15,7 +15,6 @@ record PauseFaults(VictimPicker victims, FaultLog log) {
         freeze("any 5 s", 5_000, false));
   }
 
-  /// Returns the faults that freeze a leader for 12 s and for 75 s, for runs that are long enough.
   List<Fault> longOnes() {
     return List.of(freeze("leader 12 s", 12_000, true), freeze("leader 75 s", 75_000, true));
   }

@@ -85,7 +85,7 @@ public final class PowerCutDisks implements NodeEnvironment {
     return base.next().through(LAUNCHER);
   }
 
-  /// Discards the unsynced writes of these nodes at once, and kills them even if that fails.
+  /// Discards these nodes' unsynced writes all at once, then kills the nodes, even after an error.
   public void cut(List<ServerProcess> nodes) throws IOException {
     try {
       Shell.run(

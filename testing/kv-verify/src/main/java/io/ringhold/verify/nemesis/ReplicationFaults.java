@@ -38,7 +38,8 @@ record ReplicationFaults(RetryingAdmin admin, FaultLog log, Lock newFaults, Opti
     }
   }
 
-  /// Sets the replication factor, and holds back new faults, as a stopped node blocks the change.
+  /// Orders a new replication factor, without waiting for the replicas. No new fault begins until
+  /// the cluster has accepted the order, because a stopped node would block it.
   private void order(int replicas) throws InterruptedException {
     newFaults.lock();
     try {

@@ -54,7 +54,7 @@ final class RetryingAdmin {
     return forChanges;
   }
 
-  /// Polls `ask` until it reserves a node for a new fault to hit.
+  /// Polls `ask` until it returns the reservation of a node for a new fault to hit.
   ///
   /// @throws InterruptedException also if the run stops injecting faults meanwhile
   VictimPicker.Claim pick(Supplier<Optional<VictimPicker.Claim>> ask) throws InterruptedException {
@@ -102,12 +102,13 @@ final class RetryingAdmin {
     return ask("the status of " + node.name(), POLL, () -> new Found<>(status(node)));
   }
 
-  /// Waits until no move or split is running, and every shard has all its replicas, caught up.
+  /// Waits until no replica move is planned or running, and no shard is being split.
   void awaitSettled() throws InterruptedException {
     until("the moves to end", _ -> admin.isSettled().known(), WaitReasons::moves);
   }
 
-  /// Polls the cluster state until `holds` accepts it. Messages name the goal and obstacle (`why`).
+  /// Polls the cluster state until `holds` accepts it. In progress and timeout messages, `what`
+  /// names the goal, and `why` describes the obstacle.
   void until(String what, Predicate<ClusterState> holds, Function<ClusterState, String> why)
       throws InterruptedException {
     ask(what, POLL, () -> look(holds, why));

@@ -69,7 +69,7 @@ final class StallChecker {
         WaitReasons.move(move));
   }
 
-  /// Whether a lagging replica of the shard has applied more entries between the two samples.
+  /// Whether some replica of the shard lags its leader, but has advanced between the two samples.
   private static boolean isCatchingUp(StatusSample before, StatusSample now, int shard) {
     Map<String, NodeStatus.Replica> earlier = before.replicas(shard);
     return now.replicas(shard).entrySet().stream()
@@ -79,7 +79,7 @@ final class StallChecker {
                 && was.appliedIndex() < replica.getValue().appliedIndex());
   }
 
-  /// Whether a replica has applied less than its leader had committed in the previous sample.
+  /// Whether a replica's applied index is below the commit index that its leader had in `before`.
   private static boolean isBehind(StatusSample before, NodeStatus.Replica replica) {
     return before
         .leader(replica.shard())

@@ -94,7 +94,7 @@ public final class StallSampler implements AutoCloseable {
     return harmed;
   }
 
-  /// Whether an outage is a wiped or rolled-back disk, whose node runs and must make progress.
+  /// Whether an outage is due to a wiped or rolled-back disk, which does not excuse a stalled node.
   private boolean isLostDisk(FaultLog.OutageSpan span) {
     return faults.events().stream()
         .anyMatch(fault -> fault.beginNanos() == span.beginNanos() && fault.losesDisk());

@@ -64,7 +64,6 @@ public record VolumeSnapshot(ServerProcess node, Path copy) {
     Files.move(copy, node.dataDirectory());
   }
 
-  /// Kills the node, and deletes its files.
   static void wipe(ServerProcess node) throws IOException, InterruptedException {
     node.kill();
     try (Stream<Path> files = Files.walk(node.dataDirectory())) {

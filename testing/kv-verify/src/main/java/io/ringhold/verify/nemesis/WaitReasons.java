@@ -46,7 +46,6 @@ final class WaitReasons {
             move.note().isEmpty() ? "" : " (" + move.note() + ")");
   }
 
-  /// Describes a node's membership state and the shards that it still holds.
   static String node(ClusterState state, String node) {
     List<Integer> shards =
         state.shards().stream()

@@ -34,13 +34,13 @@ import java.util.stream.Stream;
 /// nor a read that any replica may answer. A cluster that has just been founded has [#START] to
 /// give its first answers.
 final class AvailabilityChecker {
-  /// The longest time that a shard with a connected majority may answer no read, or no write.
+  /// It is a violation if a shard with a connected majority stalls its reads or writes for longer.
   static final Duration MAX = Duration.ofSeconds(10);
 
   /// The time allowed for a new cluster's first responses, with cold JVMs and all clients at once.
   static final Duration START = Duration.ofSeconds(30);
 
-  /// The longest gap between requests to a shard during which clients still count as waiting.
+  /// Requests to a shard that are at most this far apart count as one continuous wait of clients.
   private static final long REST_NANOS_MAX = 1_000_000_000;
 
   /// The shortest time without responses that is reported. Shorter ones are the usual gaps.
@@ -78,8 +78,9 @@ final class AvailabilityChecker {
 
   private AvailabilityChecker() {}
 
-  /// Returns the intervals of at least 100 ms in which a shard with a connected majority answered
-  /// no read, or no write. Where a shard's reads or writes have none, their longest gap is given.
+  /// Returns each interval of at least 100 ms in which a shard with a connected majority answered
+  /// no read, or no write. If a shard's reads or writes have only shorter such intervals, the
+  /// longest of those is returned.
   static List<Standstill> of(
       List<Operation> history, List<Placement> placements, List<FaultLog.OutageSpan> outages) {
     List<Standstill> all = new ArrayList<>();
@@ -132,7 +133,6 @@ final class AvailabilityChecker {
     return longest;
   }
 
-  /// Returns a violation for each of these intervals of unavailability that is longer than 10 s.
   static List<Violation> violations(Collection<Standstill> standstills, RunEvidence evidence) {
     return standstills.stream()
         .filter(standstill -> standstill.length().compareTo(MAX) > 0)
@@ -210,7 +210,7 @@ final class AvailabilityChecker {
   }
 
   /// Returns the intervals within `reach` (when the shard had a majority) in which clients waited
-  /// and got no response. Time counts from the first response, or from `started` at the latest.
+  /// and got no response. Time counts only from the earlier of the first response and `started`.
   private static Stream<Span> silencesInReach(
       List<Operation> operations, List<Span> reach, long started) {
     long[] answers =
@@ -230,7 +230,7 @@ final class AvailabilityChecker {
         .filter(span -> span.endNanos() > span.beginNanos());
   }
 
-  /// Returns the intervals in which a client was waiting and no client got a response.
+  /// Returns the intervals in which some client waited, split at the response times in `answers`.
   private static List<Span> silences(List<Operation> operations, long[] answers) {
     List<Span> silences = new ArrayList<>();
     int next = 0;

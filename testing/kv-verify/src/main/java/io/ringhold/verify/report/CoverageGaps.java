@@ -16,8 +16,9 @@ final class CoverageGaps {
   /// The fewest nodes with which a cluster survives the loss of one.
   private static final int NODES_MIN = 3;
 
-  /// The share of writes of unknown outcome above which the report warns. Each can hide a wrongly
-  /// applied refused write: in simulations 0.3 % hid 1 in 12 such bugs, 3 % half, and 11 % all.
+  /// The share of writes of unknown outcome above which the report warns. Such a write can mask the
+  /// bug that a refused write was applied. In simulations, a share of 0.3 % masked 1 in 12 such
+  /// bugs, 3 % masked half, and 11 % all.
   private static final double UNKNOWN_WRITES_MAX = 0.01;
 
   private CoverageGaps() {}

@@ -42,7 +42,6 @@ public record Pause(int shard, boolean writes, Duration begin, List<Part> parts)
 
   /// @param nodes the nodes that the shard waited for, sorted by name
   record Part(Cause cause, List<String> nodes, Duration length) {
-    /// Merges two parts of a pause with the same cause: sums their lengths and unites their nodes.
     Part plus(Part other) {
       return new Part(
           cause,

@@ -38,7 +38,7 @@ record PauseBreakdown(
   private static final Set<Cause> OF_WRITES_ONLY =
       Set.of(Cause.COMMIT, Cause.WRITE_QUEUE, Cause.HANDOVER);
 
-  /// The longest delay between recording a fault and its hitting the node, which may log meanwhile.
+  /// The longest time from recording a fault until it takes effect. Its node may log until then.
   private static final long STRIKING_NANOS_MAX = Duration.ofSeconds(1).toNanos();
 
   private record Slice(Wait waitsFor, long beginNanos, long endNanos) {}
@@ -114,7 +114,7 @@ record PauseBreakdown(
     return slices;
   }
 
-  /// Returns the times in a pause at which voters, outages or logged states change, and its end.
+  /// Returns when voters, outages or logged states change during a standstill, plus its end time.
   private Set<Long> ends(Standstill standstill) {
     var moments = new TreeSet<>(List.of(standstill.endNanos()));
     placements.forEach(one -> moments.addAll(List.of(one.beginNanos(), one.endNanos())));
@@ -156,8 +156,8 @@ record PauseBreakdown(
                     && !one.voters().containsKey(shard)));
   }
 
-  /// Whether the node of the log event `last` is down at `nanos`, and has logged no state since the
-  /// fault hit it. An outage alone also covers a node that is only slow or has recovered.
+  /// Whether an outage covers a node at `nanos`, and the node's latest log event `last` is from
+  /// before that fault took effect. The outage alone would also match a slow or recovered node.
   private boolean isSilenced(Changed last, long nanos) {
     return outages.stream()
         .filter(span -> span.beginNanos() <= nanos && span.endNanos() > nanos)

@@ -73,7 +73,7 @@ final class QuorumIntervals {
     return hasGroup(up, Set.of(), voters.size() / 2 + 1, outage);
   }
 
-  /// Whether `chosen` can be extended from `nodes` to `size` nodes that all reach each other.
+  /// Whether adding some of `nodes` to `chosen` gives `size` nodes with no cut link between them.
   private static boolean hasGroup(List<String> nodes, Set<String> chosen, int size, Outage outage) {
     if (chosen.size() >= size) {
       return true;

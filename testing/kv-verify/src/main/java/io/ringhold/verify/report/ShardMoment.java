@@ -30,8 +30,8 @@ record ShardMoment(
     boolean isBeingSplitOff) {
   record Wait(Cause cause, List<String> nodes) {}
 
-  /// Returns why the shard is not answering. It reports the first thing that is missing: processes
-  /// that are not stalled, open replicas, a leader, and then what the leader logs that it awaits.
+  /// Returns why the shard is not answering. It takes the first cause that applies: stalled
+  /// processes, closed replicas, the leader's state, isolated replicas, or the lack of a leader.
   Wait waitsFor() {
     if (stalled.contains(ProcessStallRecorder.PROCESS)) {
       return new Wait(Cause.PROCESS_STALL, List.of(ProcessStallRecorder.PROCESS));
@@ -63,7 +63,7 @@ record ShardMoment(
         .max(Comparator.comparingLong(Changed::term));
   }
 
-  /// Returns why a leader is not answering; empty if the other replicas no longer follow it.
+  /// Returns what the shard waits for under this leader; empty if too few replicas still follow it.
   private Optional<Wait> waitFor(Changed leader) {
     String name = leader.process();
     List<String> deposing = running(node -> is(node, other -> other.term() > leader.term()));
@@ -101,8 +101,8 @@ record ShardMoment(
     return hasMajorityWithout(nodes) ? Optional.empty() : Optional.of(new Wait(cause, nodes));
   }
 
-  /// Whether a majority remains without these nodes. During a move the voter set in force is
-  /// unknown, so a majority in any possible set counts.
+  /// Whether a connected majority of voters remains if these nodes are down too. During a move the
+  /// voter set in force is unknown, so a majority in any possible set counts.
   private boolean hasMajorityWithout(List<String> nodes) {
     Set<String> down = new HashSet<>(outage.down());
     down.addAll(nodes);

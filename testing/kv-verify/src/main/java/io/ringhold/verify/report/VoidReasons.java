@@ -80,7 +80,6 @@ final class VoidReasons {
         fault -> fault.kind().equals(intended.kind()) && fault.fault().equals(intended.fault()));
   }
 
-  /// Whether a matching fault took place. A fault that began and failed does not count.
   private static boolean took(RunEvidence evidence, Predicate<FaultLog.Event> which) {
     return evidence.faults().stream().anyMatch(fault -> !fault.failed() && which.test(fault));
   }

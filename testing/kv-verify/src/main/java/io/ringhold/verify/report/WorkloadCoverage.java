@@ -19,7 +19,7 @@ import java.util.stream.IntStream;
 /// The least numbers are what the smallest run that is worth it leaves: 32 clients, each with one
 /// operation a second, for half a minute, of which faults take half. These are 480.
 final class WorkloadCoverage {
-  /// The workloads, by key prefix, that every run must cover. Any other must be if the run used it.
+  /// The workloads (key prefixes) that need enough successes in every run. Others do only if used.
   private static final List<String> WORKLOADS =
       List.of("register", "set", "counter", "bank", "retry");
 
@@ -102,8 +102,8 @@ final class WorkloadCoverage {
     }
   }
 
-  /// Whether a success counts as coverage. Empty scans, gets and deletes of keys that were never
-  /// written, fillers and verbs do not.
+  /// Whether a success counts as coverage. These do not: an empty scan, a get or delete of a key
+  /// that was never written, an [Action.Filler], and a [Verb] request.
   private boolean showsSomething(Action action, Outcome.Ok ok) {
     return switch (action) {
       case Action.Put _, Action.Batch _ -> true;

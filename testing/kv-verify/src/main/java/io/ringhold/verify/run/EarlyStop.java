@@ -43,8 +43,8 @@ final class EarlyStop {
     }
   }
 
-  /// Waits for the planned time, an early stop, or the file `until`. Returns why the run is
-  /// inconclusive, if it was stopped early or the file never appeared.
+  /// Waits until `planned` has passed, a stop is requested, or the file `until` exists. After a
+  /// stop, or if a given file never appeared, it returns why the run is inconclusive; else empty.
   Optional<String> awaitEnd(Duration planned, @Nullable Path until) throws InterruptedException {
     for (Duration left = planned; left.isPositive(); left = left.minus(POLL_INTERVAL)) {
       if (!sleep(POLL_INTERVAL)) {

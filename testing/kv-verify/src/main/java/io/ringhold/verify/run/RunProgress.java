@@ -43,7 +43,6 @@ final class RunProgress implements StrongRun.Watcher, AutoCloseable {
     ended(operation.outcome().kind());
   }
 
-  /// Counts a finished operation for the progress line, by its outcome: ok, fail or unknown.
   void ended(String outcome) {
     ended.computeIfAbsent(outcome, _ -> new LongAdder()).increment();
   }

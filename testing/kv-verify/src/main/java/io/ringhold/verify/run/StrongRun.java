@@ -49,7 +49,7 @@ import org.jspecify.annotations.Nullable;
 final class StrongRun {
   private static final Duration CALM = Duration.ofSeconds(3);
 
-  /// A run's final phase, which has load but no faults, lasts its length divided by this number.
+  /// A run ends with a phase of load without faults, which takes 1/12 of its planned length.
   private static final int FINAL_PHASE_DIVISOR = 12;
 
   /// From this length on, a run with transactions on a cluster of its own is inconclusive unless a
@@ -208,7 +208,8 @@ final class StrongRun {
     }
   }
 
-  /// Runs on an existing cluster, in a new keyspace, as a history must have all writes to a key.
+  /// Runs the test on an existing cluster. It creates a temporary keyspace, because the checkers
+  /// need a history with all writes to each key.
   private RunSummary visit(KvClientOptions cluster) throws IOException, InterruptedException {
 
     String keyspace =

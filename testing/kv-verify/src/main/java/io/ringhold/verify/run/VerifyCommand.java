@@ -336,7 +336,7 @@ final class VerifyCommand implements Callable<Integer> {
     faults.unmet().forEach(kinds -> progress.phase("the run will be VOID for lack of " + kinds));
   }
 
-  /// Returns `--shards`, or else 6, or 3 with the split fault, as more shards slow down node joins.
+  /// Returns `--shards`. The default is 6, but 3 with the split fault, as more shards slow joins.
   private int shardsAtFirst() {
     return requireNonNullElse(shards, nemesis.contains(FaultKind.SPLIT.word()) ? 3 : 6);
   }

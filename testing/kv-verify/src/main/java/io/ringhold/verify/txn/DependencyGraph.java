@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 
 /// Finds cycles in the dependencies between transactions, which no serial order can explain.
 final class DependencyGraph {
-  /// The most edges of a strongly connected component from which a shortest cycle is searched.
+  /// The most starting edges that are tried in the search for a component's shortest cycle.
   private static final int SEARCHES_MAX = 64;
 
   /// Why one transaction precedes another. A cycle is named after the last kind that it needs.
@@ -36,8 +36,8 @@ final class DependencyGraph {
   private final int steps;
   private final List<List<Edge>> edges;
 
-  /// Creates a graph whose nodes below `steps` are transactions. The other nodes are their end
-  /// times, so real-time order needs three edges for each transaction instead of one for each pair.
+  /// Creates a graph with nodes 0 to `steps - 1` for the transactions, and as many more for their
+  /// end times. With those, real-time order needs three edges per transaction, not one per pair.
   DependencyGraph(int steps) {
     this.steps = steps;
     edges = Stream.<List<Edge>>generate(ArrayList::new).limit(2L * steps).toList();
@@ -87,7 +87,7 @@ final class DependencyGraph {
         .min(Comparator.comparingInt(cycle -> withoutMoments(cycle).size()));
   }
 
-  /// Finds the shortest cycle through an edge, breadth first. Helper nodes for time add no length.
+  /// Finds the shortest cycle of `first` and `usable` edges, if any. End-time nodes add no length.
   private Optional<List<Edge>> closed(Edge first, Predicate<Edge> usable) {
     Map<Integer, Edge> reachedBy = new HashMap<>(Map.of(first.to, first));
     Deque<Integer> queue = new ArrayDeque<>(List.of(first.to));

@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 final class ListAppendWorkload {
   static final String PREFIX = "list/";
 
-  /// The number of lists in use at a time. It is small, so that transactions conflict.
+  /// The number of lists in use without extra clients. It is small, so that transactions conflict.
   private static final int LISTS_IN_USE = 12;
 
   private static final int KEYS_MAX = 4;

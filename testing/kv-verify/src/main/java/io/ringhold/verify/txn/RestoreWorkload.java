@@ -59,7 +59,8 @@ final class RestoreWorkload implements AutoCloseable {
         new Repository(Bucket.at(directory.resolve("repository").toString(), Map.of()), KEY);
   }
 
-  /// Starts the backup and the log shipping, and returns after the first attempt at a backup.
+  /// Starts shipping the log, and returns after one attempt at a full backup. A background thread
+  /// makes another backup after each failed one, and after each gap in the shipped log.
   void start() throws InterruptedException {
     threads.add(Thread.ofVirtual().name("log").start(() -> repeat(this::ship)));
     if (!succeeds(this::backUp)) {
@@ -139,7 +140,8 @@ final class RestoreWorkload implements AutoCloseable {
   }
 
   /// Reads the bank accounts from the backup and the archived log at `wanted` random times between
-  /// the first backup and `end`. If the log has a gap at such a time, it tries another time.
+  /// the first backup and `end`. If the log has a gap at such a time, it tries another time. It
+  /// stops early when `goesOn` returns false.
   Restores restore(String keyspace, int wanted, Instant end, Random random, BooleanSupplier goesOn)
       throws IOException, InterruptedException {
     var restores = new Restores(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());

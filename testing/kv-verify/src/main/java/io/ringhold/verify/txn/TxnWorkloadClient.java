@@ -73,7 +73,8 @@ final class TxnWorkloadClient {
     return e.kind() == KvException.Kind.INDETERMINATE;
   }
 
-  /// Reads a key, and adds to the pending transaction a check that its version is unchanged.
+  /// Reads a key and returns the numbers in its value, or none if it is absent. It adds the read to
+  /// `draft`, with a check that the key's version is still the same at the commit.
   List<Long> get(TxnRecordBuilder draft, String key) {
     Optional<Entry> entry = kv.get(keyspace, key.getBytes(UTF_8), ReadLevel.LINEARIZABLE).entry();
     draft.checks.put(key, entry.map(Entry::version).orElse(TxnRecordBuilder.ABSENT));

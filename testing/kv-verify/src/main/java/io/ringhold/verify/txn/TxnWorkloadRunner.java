@@ -162,7 +162,7 @@ public final class TxnWorkloadRunner implements AutoCloseable {
         }));
   }
 
-  /// Creates a client with a seed below the run's, as non-transactional clients use those above.
+  /// Creates a client. Its random seed counts down from the run's, as other clients' count up.
   private TxnWorkloadClient client(int number) {
     return new TxnWorkloadClient(kv, nodes, map, options.keyspace(), options.seed() - 1 - number);
   }
@@ -192,7 +192,8 @@ public final class TxnWorkloadRunner implements AutoCloseable {
     }
   }
 
-  /// Records a final scan of a prefix, at a snapshot since an unanswered transaction may commit.
+  /// Adds a final scan of a prefix to the history. It reads at one snapshot, because a transaction
+  /// of unknown outcome may still commit meanwhile.
   private void readAll(Kind kind, String prefix) throws InterruptedException {
     TxnWorkloadClient client = client(0);
     for (long began = System.nanoTime(); ; Thread.sleep(PAUSE)) {
@@ -209,7 +210,8 @@ public final class TxnWorkloadRunner implements AutoCloseable {
     }
   }
 
-  /// Restores the accounts at random past times, for [#judge] to check. Call it after [#stop].
+  /// Restores the accounts from the backup at `moments` random past times, for [#judge] to check.
+  /// It stops early when `goesOn` returns false. Call it after [#stop].
   public void restore(int moments, BooleanSupplier goesOn)
       throws IOException, InterruptedException {
     if (backups != null) {

@@ -21,7 +21,6 @@ import java.util.function.ToIntFunction;
 ///
 /// @param puts in the order in which they are sent
 record CrossShardBatch(List<Action.Put> puts, SortedMap<Integer, List<Action.Put>> byShard) {
-  /// Groups a batch's puts by shard. `shardOf` returns the number of the shard that a key is in.
   static CrossShardBatch of(List<Action.Put> puts, ToIntFunction<String> shardOf) {
     return new CrossShardBatch(
         puts,

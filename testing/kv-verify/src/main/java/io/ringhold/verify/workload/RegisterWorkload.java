@@ -14,7 +14,7 @@ final class RegisterWorkload implements Workload {
 
   private final String key;
 
-  /// The key's version as last seen by any client; 0 if absent. When stale, it fails conditions.
+  /// The key's version as last seen by any client, or 0 if absent. Conditional writes expect it.
   private volatile long lastSeen;
 
   private volatile @Nullable Receipt lastReceipt;

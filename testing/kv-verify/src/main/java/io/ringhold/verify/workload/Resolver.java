@@ -47,7 +47,8 @@ final class Resolver {
     }
   }
 
-  /// Wraps one send of a write, so that [#resolve] can repeat it if its outcome stays unknown.
+  /// Wraps a function that sends a write once, without calling it. If the outcome of [Write#send]
+  /// stays unknown, [#resolve] calls the function again.
   Write track(Function<OperationRecorder, Outcome> attempt) {
     return new Write(attempt);
   }
@@ -56,7 +57,8 @@ final class Resolver {
     return onceUnknown.stream().anyMatch(Write::isUnknown);
   }
 
-  /// Sends the unknown writes again, and records each attempt. The clients must have stopped.
+  /// Resends each write of unknown outcome up to 4 times, while `hasTime` is true, and adds each
+  /// attempt to `history`. The clients must have stopped.
   void resolve(Consumer<Operation> history, BooleanSupplier hasTime) {
     var recorder = new OperationRecorder(Operation.RESOLVER, history);
     try (var threads = Executors.newFixedThreadPool(AT_ONCE, Thread.ofVirtual().factory())) {

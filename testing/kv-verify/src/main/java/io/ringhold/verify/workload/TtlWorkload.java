@@ -12,7 +12,7 @@ final class TtlWorkload implements Workload {
   private static final int TTL_MILLIS_MIN = 1_000;
   private static final int TTL_MILLIS_MAX = 5_000;
 
-  /// The longest random pause after a client's step, so each value is read some hundred times.
+  /// The longest random pause after a step. It limits the reads of each value to a few hundred.
   private static final int PAUSE_MILLIS_MAX = 100;
 
   private final String key;

@@ -91,7 +91,7 @@ record VerbCalls(KvClient kv, RandomNodeClient nodes, String keyspace, Random ra
     return keys;
   }
 
-  /// Formats an entry with its time to live rounded to 1,000 hours, which hides any clock skew.
+  /// Formats an entry's value and its TTL, rounded to a multiple of 1,000 hours to hide clock skew.
   private static String shown(Entry entry) {
     long hours =
         entry.expiresAt() instanceof Instant end

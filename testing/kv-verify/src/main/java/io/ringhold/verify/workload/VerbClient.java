@@ -21,8 +21,8 @@ final class VerbClient {
   private static final int FEATURE_LEVEL = 9;
   private static final int STEPS_PER_FOLDER = 40;
 
-  /// The increments of a shared counter before a new key is used, because an increment of unknown
-  /// outcome can hide one that was applied twice.
+  /// How many increments a shared counter gets before a new key replaces it. It is low, because an
+  /// increment of unknown outcome can mask another one that was applied twice.
   private static final int INCREMENTS_PER_KEY = 30;
 
   private final int process;

@@ -128,7 +128,7 @@ final class WorkloadClient {
 
   /// Prepares a put with a fixed request identity, which goes to a random node at each send.
   ///
-  /// @param session numbers the client ids that this client has used for the key
+  /// @param session how often this client has changed the client id in `identity` for this key
   Resolver.Write repeatable(Action.Put put, int session, RequestIdentity identity) {
     var request =
         PutRequest.newBuilder()
