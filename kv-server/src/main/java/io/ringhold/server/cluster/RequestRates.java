@@ -11,7 +11,8 @@ import java.util.stream.IntStream;
 /// @param minutes the last whole minutes, newest first; fewer than [#MINUTES] for a new replica
 /// @param border a hash with about half of the requests on each side; empty if there is none
 public record RequestRates(List<Minute> minutes, OptionalLong border) {
-  /// How many minutes a load must last before a shard is split or moved because of it.
+  /// How many minutes of request rates are kept, and needed before load affects a shard. A split
+  /// needs a high load in all of them; a rebalance chooses moves by their median.
   public static final int MINUTES = 10;
 
   /// The reads and writes per second during one minute.

@@ -229,8 +229,9 @@ public final class ShardMachine {
     return isUntouched(install.arc(), install.version(), store.applied().timestampMs());
   }
 
-  /// Whether a restore may replace the shard: it still has this range and version, has no history
-  /// readers, who would miss the new keys, and has never seen a transaction, whose rows would go.
+  /// Whether a restore may replace the shard: its hash range is still `seenArc`, it has had no
+  /// write since sequence `version`, it is not recording history, which would miss the new keys,
+  /// and it has never seen a transaction, whose rows would be lost.
   private boolean isUntouched(Arc seenArc, long version, long nowMs) {
     return store.lastSequence() == version
         && arc.equals(seenArc)

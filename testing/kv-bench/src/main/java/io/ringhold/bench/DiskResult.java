@@ -7,7 +7,7 @@ import java.util.stream.Collectors;
 /// The figures of a [DiskScenario] for the servers of one checkout, with their verdicts.
 record DiskResult(String store, DiskScenario scenario, List<Row> rows) implements Finding {
   enum Verdict {
-    /// The figure has no limit.
+    /// The figure is only reported, and is not checked against a limit or target.
     NONE(""),
     OK("ok"),
     /// The figure misses a target. That is only reported, and the scenario still passes.

@@ -46,9 +46,9 @@ record ShardMoment(
         .orElseGet(this::election);
   }
 
-  /// Returns what a shard without a working leader waits for: an election if a replica has logged
-  /// that it hears no leader, or else failure detection if a replica is closed, since the others
-  /// presumably still follow the closed one. Otherwise the wait is unexplained.
+  /// Returns what a shard without a working leader waits for, judged by the voters whose nodes are
+  /// up: an election if one has logged that it hears no leader; else failure detection if one's
+  /// replica is not open, as after a restart. Otherwise the wait is unexplained.
   private Wait election() {
     List<String> electing = running(Condition.ELECTING);
     if (electing.isEmpty() && !running(Condition.CLOSED).isEmpty()) {
