@@ -147,6 +147,7 @@ public final class Appender extends GrpcLogAppender {
     if (unsent >= RaftSettings.ENTRIES_PER_SYNC_MAX
         || System.nanoTime() - hurriedAtNanos < HURRY_NANOS
         || isJoining()
+        || !getServer().getInfo().isLeaderReady()
         || RaftVoters.isJoint(conf)) {
       return false;
     }

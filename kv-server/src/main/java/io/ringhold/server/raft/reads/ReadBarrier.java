@@ -65,7 +65,13 @@ public final class ReadBarrier {
           batch.once(new CheckKey(this, level), deadline, () -> whenConfirmed(deadline));
       case ReadLevel.Leader() ->
           batch.once(new CheckKey(this, level), deadline, () -> whenLeaderHasApplied(deadline));
-      case ReadLevel.Session(var receipt) -> whenApplied(receipt.index(), deadline);
+      case ReadLevel.Session(var receipt) -> {
+        if (applied.get() < receipt.index() && view.follows()) {
+          // A leader that is asked for a read index sends its entries and its commit index at once.
+          var _ = leaderIndex.ask();
+        }
+        yield whenApplied(receipt.index(), deadline);
+      }
       case ReadLevel.Bounded(var age) -> whenWithin(age, deadline);
       case ReadLevel.Stale() -> completedFuture(view.problem() == null ? null : view.unavailable());
     };

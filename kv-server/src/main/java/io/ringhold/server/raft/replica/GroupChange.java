@@ -75,6 +75,7 @@ public record GroupChange(RaftServer server, Replica replica, boolean fences) {
             case Outcome.Fenced _ -> {
               // Followers hear only with the next entry that this one is committed.
               var _ = fence(order.fence(), deadline);
+              replica.stateMachine().appenders().hurry();
               yield null;
             }
             case Outcome other -> notConfirmed(other);
