@@ -52,7 +52,7 @@ spec:
                       description: "Name of a keyspace, or * for all. If not set, the grant is for the keyspace named default."
                       type: "string"
                     permissions:
-                      description: "What a grant allows.\nRead: Get and scan keys.\nWrite: Put keys. Deletes and conditions also need Read.\nAudit: Allows nothing, but logs each read and write of the keys.\nObserve: See nodes, shards, keyspaces and their health.\nAdmin: Everything."
+                      description: "What a grant allows.\nRead: Get and scan keys.\nWrite: Put and delete keys. Deletes and conditional writes also need Read.\nAudit: Allows nothing, but logs each read and write of the keys.\nObserve: See nodes, shards, keyspaces and their health.\nAdmin: Do everything: read and write all keys, and change the cluster, its users and its roles."
                       items:
                         enum:
                         - "Admin"

@@ -44,7 +44,7 @@ spec:
       name: "Shards"
       priority: 0
       type: "string"
-      description: "Shards with all replicas / all shards, for example 4/4. The meta group counts as one."
+      description: "The fields whole and total as WHOLE/TOTAL, for example 4/4. The meta group counts as one."
     - jsonPath: ".status.operation.type"
       name: "Operation"
       priority: 0
@@ -82,7 +82,7 @@ spec:
                     maxProperties: 32
                     type: "object"
                   externalTrafficPolicy:
-                    description: "Which machines take connections.\nCluster: All. Members and network policies see the address of a machine, not that of the client.\nLocal: Those with a ready member. The address of the client is kept.\nDefault: Cluster"
+                    description: "Which machines take connections.\nCluster: Every machine takes connections. Members and network policies see its address as the source.\nLocal: Only machines with a ready member take connections. The client's address stays the source.\nDefault: Cluster"
                     default: "Cluster"
                     enum:
                     - "Cluster"
@@ -100,12 +100,12 @@ spec:
                     maxItems: 64
                     type: "array"
                   nodePort:
-                    description: "Port on the machines. If not set, Kubernetes chooses one."
+                    description: "Port that the Service opens on every Kubernetes node. If not set, Kubernetes chooses one."
                     maximum: 65535.0
                     minimum: 1.0
                     type: "integer"
                   type:
-                    description: "Type of the Service.\nLoadBalancer: Port 7400 of a load balancer.\nNodePort: A port of the machines."
+                    description: "Type of the Service.\nLoadBalancer: Clients connect to port 7400 of a load balancer.\nNodePort: A port of the machines."
                     enum:
                     - "LoadBalancer"
                     - "NodePort"
@@ -123,7 +123,7 @@ spec:
                   afterSeconds: 600
                 properties:
                   after:
-                    description: "Deprecated: use afterSeconds. A duration such as 1h30m. It counts while afterSeconds has its default."
+                    description: "Deprecated: use afterSeconds. A duration such as 1h30m. It is used instead of afterSeconds while that has its default value."
                     maxLength: 16
                     pattern: "^([0-9]+(ms|s|m|h))+$"
                     type: "string"
@@ -133,7 +133,7 @@ spec:
                     minimum: 1.0
                     type: "integer"
                   mode:
-                    description: "Who decides to replace a lost disk. You do it with replaceDisks.\nAuto: The operator.\nManual: You.\nDefault: Auto"
+                    description: "Auto: the operator replaces a lost disk. Manual: only when you name it in replaceDisks.\nAuto: The operator replaces lost disks or rebalances shards by itself.\nManual: You.\nDefault: Auto"
                     default: "Auto"
                     enum:
                     - "Auto"
@@ -141,7 +141,7 @@ spec:
                     type: "string"
                 type: "object"
               hibernated:
-                description: "If true, the operator stops all pods as soon as every shard has all its replicas. The volumes stay. Set it to false to start the pods again.\nDefault: false"
+                description: "If true, the operator stops all pods as soon as all replicas are running and up to date and no shard moves. The volumes stay. Set it to false to start the pods again.\nDefault: false"
                 default: false
                 type: "boolean"
               image:
@@ -152,7 +152,7 @@ spec:
                   pullSecrets: []
                 properties:
                   pullPolicy:
-                    description: "When Kubernetes downloads the image.\nAlways: At each start of a pod.\nIfNotPresent: If the machine does not have it.\nNever: The image must be on the machine already.\nDefault: IfNotPresent"
+                    description: "When Kubernetes downloads the image.\nAlways: Kubernetes pulls the image at each start of a pod.\nIfNotPresent: Kubernetes pulls the image only if the machine does not have it.\nNever: The image must be on the machine already.\nDefault: IfNotPresent"
                     default: "IfNotPresent"
                     enum:
                     - "Always"
@@ -181,7 +181,7 @@ spec:
                 maxItems: 8
                 type: "array"
               paused:
-                description: "If true, the operator only reports, and passes on new keys of service account tokens. The cluster keeps working, but its certificates are not renewed: they end after 30 to 90 days.\nDefault: false"
+                description: "If true, the operator only reports status, renews the keys that verify service account tokens, and allows evictions that it had blocked. The cluster keeps working, but its certificates are not renewed: they expire after 30 to 90 days.\nDefault: false"
                 default: false
                 type: "boolean"
               pod:
@@ -1253,7 +1253,7 @@ spec:
                     maxItems: 32
                     type: "array"
                   volumeMounts:
-                    description: "Where the server sees these volumes, as in kubectl explain pod.spec.containers.volumeMounts."
+                    description: "The server's mounts of pod.volumes, as in kubectl explain pod.spec.containers.volumeMounts."
                     items:
                       properties:
                         mountPath:
@@ -2041,7 +2041,7 @@ spec:
                     minimum: 0.0
                     type: "integer"
                   mode:
-                    description: "Who decides to move shards so that all members have equal load, for example after new members have joined. You do it with kv rebalance.\nAuto: The operator.\nManual: You.\nDefault: Auto"
+                    description: "Auto: the operator moves shards so that all members have equal load, for example after new members have joined. Manual: you do it with kv rebalance.\nAuto: The operator replaces lost disks or rebalances shards by itself.\nManual: You.\nDefault: Auto"
                     default: "Auto"
                     enum:
                     - "Auto"
@@ -2065,7 +2065,7 @@ spec:
                 - "planId"
                 type: "object"
               replace:
-                description: "Deprecated: use replaceDisks. The operator replaces no disk for this list of members. The condition ReplaceIgnored gives the value of replaceDisks that does."
+                description: "Deprecated and ignored: use replaceDisks. The condition ReplaceIgnored gives the value of replaceDisks that replaces the disks of the members named here."
                 default: []
                 items:
                   maxLength: 64
@@ -2125,7 +2125,7 @@ spec:
                 maxLength: 64
                 type: "string"
               restartTime:
-                description: "Set it to the current time to restart all members one by one. Every change of this field restarts them at once, even if you set a time in the future."
+                description: "Set it to the current time to restart all members one by one. Every change of this field begins that restart immediately, even if you set a time in the future."
                 maxLength: 64
                 type: "string"
                 format: "date-time"
@@ -2133,14 +2133,14 @@ spec:
                 description: "Fills a new cluster from a backup. The cluster is not Ready until that is done."
                 properties:
                   backup:
-                    description: "The id of a backup, from kv backup list."
+                    description: "The id of the backup to restore, from kv backup list."
                     maxLength: 64
                     type: "string"
                   repository:
                     description: "Where the backups of one cluster are stored."
                     properties:
                       caConfigMapName:
-                        description: "A ConfigMap whose ca.crt has the authority of the store's certificate, as PEM. Set it if that authority is a private one."
+                        description: "A ConfigMap whose ca.crt has the CA that signed the S3 server's certificate, as PEM. Set it if that CA is a private one."
                         maxLength: 253
                         minLength: 1
                         pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$"
@@ -2191,7 +2191,7 @@ spec:
                     - message: "scratch.size is an amount of bytes, for example 10Gi"
                       rule: "isQuantity(string(self.size)) && quantity(string(self.size)).isGreaterThan(quantity('0'))"
                   segment:
-                    description: "The last segment of the log to restore; time is then ignored. You need it only after a clock error; the log of the job then names it."
+                    description: "The last segment of the uploaded change log to restore; time is then ignored. You need it only after a clock error, and the output of the restore job then names it."
                     maxLength: 100
                     pattern: "^log/[-0-9a-z]+$"
                     type: "string"
@@ -2217,12 +2217,12 @@ spec:
                     - "Defer"
                     type: "string"
                   readyTimeout:
-                    description: "Deprecated: use readyTimeoutSeconds. A duration such as 1h30m. It counts while readyTimeoutSeconds has its default."
+                    description: "Deprecated: use readyTimeoutSeconds. A duration such as 1h30m. It is used instead of readyTimeoutSeconds while that has its default value."
                     maxLength: 16
                     pattern: "^([0-9]+(ms|s|m|h))+$"
                     type: "string"
                   readyTimeoutSeconds:
-                    description: "Seconds after which a restart counts as stuck: the condition Progressing then has the reason RolloutStuck. The next member is restarted only when every shard has all its replicas again.\nDefault: 600"
+                    description: "Seconds after which a restart counts as stuck: the condition Progressing then has the reason RolloutStuck. The rollout still waits until all replicas are running and up to date.\nDefault: 600"
                     default: 600
                     minimum: 1.0
                     type: "integer"
@@ -2236,12 +2236,12 @@ spec:
                     minimum: 0.0
                     type: "integer"
                   diskFreeMibMin:
-                    description: "A member takes no writes when fewer MiB of its volume are free."
+                    description: "A member takes no new data when less than this many MiB of its volume are free."
                     maximum: 1000000.0
                     minimum: 0.0
                     type: "integer"
                   historyMib:
-                    description: "MiB of these changes that each shard keeps."
+                    description: "The most MiB of its past changes that each shard keeps for watchers and backups."
                     maximum: 1000000.0
                     minimum: 1.0
                     type: "integer"
@@ -2271,7 +2271,7 @@ spec:
                     pattern: "^https?://[-.A-Za-z0-9]+:[0-9]{1,5}$"
                     type: "string"
                   tracingSampleRatio:
-                    description: "Share of the calls without a trace of their own that begin one, for example 0.01."
+                    description: "Fraction of the calls that arrive without a trace context that are traced, for example 0.01."
                     maximum: 1.0
                     minimum: 0.0
                     type: "number"
@@ -2348,7 +2348,7 @@ spec:
                   hosts: "Required"
                 properties:
                   hosts:
-                    description: "Whether each member runs on its own machine.\nRequired: Always. A pod waits until there is a suitable machine.\nPreferred: If possible.\nIgnored: No. Pods can run anywhere.\nDefault: Required"
+                    description: "Whether each member runs on its own machine.\nRequired: The pods must be spread. A pod waits until there is a suitable machine.\nPreferred: The pods are spread if possible, and are scheduled anyway if not.\nIgnored: No. Pods can run anywhere.\nDefault: Required"
                     default: "Required"
                     enum:
                     - "Ignored"
@@ -2356,7 +2356,7 @@ spec:
                     - "Required"
                     type: "string"
                   zones:
-                    description: "Whether the members are spread evenly over the zones. The label topology.kubernetes.io/zone of a machine names its zone.\nRequired: Always. A pod waits until there is a suitable machine.\nPreferred: If possible.\nIgnored: No. Pods can run anywhere.\nDefault: Preferred"
+                    description: "Whether the members are spread evenly over the zones. The label topology.kubernetes.io/zone of a machine names its zone.\nRequired: The pods must be spread. A pod waits until there is a suitable machine.\nPreferred: The pods are spread if possible, and are scheduled anyway if not.\nIgnored: No. Pods can run anywhere.\nDefault: Preferred"
                     default: "Preferred"
                     enum:
                     - "Ignored"
@@ -2365,7 +2365,7 @@ spec:
                     type: "string"
                 type: "object"
               version:
-                description: "Tag of the server's image, for example 0.2.0. If you change it, the members are restarted one by one. Members that are not ready go first. A ready member is restarted only while every shard has all its replicas. A version that is too old for the data does not start."
+                description: "Tag of the server's image, for example 0.2.0. If you change it, the members are restarted one by one. Members that are not ready go first. A ready member is restarted only while all replicas are running and up to date. A version that is too old for the data does not start."
                 maxLength: 128
                 pattern: "^[A-Za-z0-9_][-._A-Za-z0-9]{0,127}$"
                 type: "string"
@@ -2430,10 +2430,10 @@ spec:
                 description: "Version of the cluster's configuration. Every change of members or shards raises it. Pass it to kv with --epoch to make sure that nothing has changed since you looked."
                 type: "integer"
               founders:
-                description: "Number of members that created the cluster. New disks join through them, so the number rises if all their disks are lost."
+                description: "Number of members, counted from the first, that a new disk contacts to join. At first these created the cluster. If all their disks are lost, it rises to the number of pods."
                 type: "integer"
               highestReplicationFactor:
-                description: "The highest spec.replicationFactor so far. If the cluster has more replicas than this, the operator does not lower their number."
+                description: "The highest spec.replicationFactor so far. If the cluster's own replication factor is higher than this, the operator does not lower it."
                 type: "integer"
               initialReplicationFactor:
                 description: "The first spec.replicationFactor. It stays in the settings of the pods."
@@ -2442,7 +2442,7 @@ spec:
                 description: "Label selector of the pods, for autoscalers."
                 type: "string"
               lostMembers:
-                description: "Members whose volume is on a machine that is gone. They get new disks after spec.failover.afterSeconds."
+                description: "Members whose volume is on a machine that is gone. They get new disks after spec.failover.afterSeconds, unless spec.failover.mode is Manual."
                 items:
                   properties:
                     lostTime:
@@ -2548,7 +2548,7 @@ spec:
                     description: "Id of the plan."
                     type: "string"
                   state:
-                    description: "How far the recovery has come.\nRequested: No surviving member has answered yet.\nConfirmed: The surviving members carry out the plan.\nRefused: The operator does not try this plan again.\nRecovered: The cluster has its new id."
+                    description: "How far the recovery has come.\nRequested: The operator asks the surviving members, and none has accepted the plan yet.\nConfirmed: The surviving members carry out the plan.\nRefused: The plan was refused, was cancelled or has expired. The operator no longer sends it.\nRecovered: The recovery is complete, and the cluster runs under a new cluster id."
                     enum:
                     - "Confirmed"
                     - "Recovered"
@@ -2557,7 +2557,7 @@ spec:
                     type: "string"
                 type: "object"
               replacing:
-                description: "Deprecated, like spec.replace: the disk that each of its members had when it was named."
+                description: "Deprecated: for each member in spec.replace, the disk that it had when it was put there."
                 items:
                   properties:
                     name:
@@ -2591,19 +2591,19 @@ spec:
                 description: "How many shards have all their replicas. The meta group, which stores the configuration of the cluster, counts as one shard."
                 properties:
                   atRisk:
-                    description: "Shards that work, but have too few replicas. One more failure can stop them."
+                    description: "Number of shards that work, but with too few running, up-to-date replicas."
                     type: "integer"
                   summary:
-                    description: "Shards with all replicas / all shards, for example 4/4. The meta group counts as one."
+                    description: "The fields whole and total as WHOLE/TOTAL, for example 4/4. The meta group counts as one."
                     type: "string"
                   total:
-                    description: "Number of all shards."
+                    description: "Number of Raft shards, including the meta group. Available keyspaces do not count."
                     type: "integer"
                   unavailable:
-                    description: "Shards without a majority of their replicas. Their keys cannot be read or written until members come back."
+                    description: "Number of shards without a leader or a working majority of their replicas. Their keys cannot be read or written until members come back."
                     type: "integer"
                   whole:
-                    description: "Shards that have all their replicas."
+                    description: "Number of shards that have as many replicas as they should, all running and up to date."
                     type: "integer"
                 type: "object"
               targetVersion:
@@ -2684,7 +2684,7 @@ spec:
                 - "Strong"
                 type: "string"
               policy:
-                description: "What becomes of concurrent writes in an Available keyspace. If not set, the policy is Siblings. You cannot change it later.\nSiblings: A read returns all of them.\nLastWriteWinsMayLoseData: The latest one stays, and the others are lost.\nCounter: Each value is a counter.\nAddWinsSet: Each value is a set, in which an addition wins over a concurrent removal."
+                description: "What becomes of concurrent writes in an Available keyspace. If not set, the policy is Siblings. You cannot change it later.\nSiblings: A key keeps the values of all concurrent writes, and a read returns them all.\nLastWriteWinsMayLoseData: Of concurrent writes to a key, the latest one stays, and the others are lost.\nCounter: Each value is a counter.\nAddWinsSet: Each value is a set, in which an addition wins over a concurrent removal."
                 enum:
                 - "AddWinsSet"
                 - "Counter"
@@ -2721,13 +2721,13 @@ spec:
                 description: "A Strong keyspace that has reached its quota refuses puts. If not set, there is no limit."
                 properties:
                   bytes:
-                    description: "Size of all keys and values, for example 10Gi: one copy, not compressed. 0 means no limit."
+                    description: "Limit on the size of all keys and values, for example 10Gi. It counts one copy, not compressed. 0 means no limit."
                     anyOf:
                     - type: "integer"
                     - type: "string"
                     x-kubernetes-int-or-string: true
                   keys:
-                    description: "Number of keys. 0 means no limit.\nDefault: 0"
+                    description: "Limit on the number of keys. 0 means no limit.\nDefault: 0"
                     default: 0
                     minimum: 0.0
                     type: "integer"
@@ -2781,7 +2781,7 @@ spec:
                 x-kubernetes-list-map-keys:
                 - "type"
               createdId:
-                description: "The id of the cluster and of the keyspace that this resource has created. whenDeleted: Delete drops no other keyspace."
+                description: "CLUSTER-ID/KEYSPACE-ID of the keyspace that this resource has created, if it has created one. whenDeleted: Delete drops no other keyspace."
                 type: "string"
             type: "object"
         type: "object"
@@ -2847,7 +2847,7 @@ spec:
                       description: "Name of a keyspace, or * for all. If not set, the grant is for the keyspace named default."
                       type: "string"
                     permissions:
-                      description: "What a grant allows.\nRead: Get and scan keys.\nWrite: Put keys. Deletes and conditions also need Read.\nAudit: Allows nothing, but logs each read and write of the keys.\nObserve: See nodes, shards, keyspaces and their health.\nAdmin: Everything."
+                      description: "What a grant allows.\nRead: Get and scan keys.\nWrite: Put and delete keys. Deletes and conditional writes also need Read.\nAudit: Allows nothing, but logs each read and write of the keys.\nObserve: See nodes, shards, keyspaces and their health.\nAdmin: Do everything: read and write all keys, and change the cluster, its users and its roles."
                       items:
                         enum:
                         - "Admin"
@@ -2956,7 +2956,7 @@ spec:
                 pattern: "^[a-z0-9][-a-z0-9]*$"
                 type: "string"
               bytesPerSecond:
-                description: "Bytes of keys and values per second on each member. 0 means no limit.\nDefault: 0"
+                description: "Limit on the user's bytes of keys and values per second on each member. 0 means no limit.\nDefault: 0"
                 default: 0
                 minimum: 0.0
                 type: "integer"
@@ -2967,7 +2967,7 @@ spec:
                 pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$"
                 type: "string"
               operationsPerSecond:
-                description: "Gets, puts, deletes and scan pages per second on each member. 0 means no limit.\nDefault: 0"
+                description: "Limit on the user's gets, puts, deletes and scan pages per second and member. 0: no limit.\nDefault: 0"
                 default: 0
                 minimum: 0.0
                 type: "integer"
@@ -2979,7 +2979,7 @@ spec:
                 maxItems: 64
                 type: "array"
               serviceAccount:
-                description: "Name of a service account in the application's namespace. If not set, the operator makes a password, and writes it to the Secret CLUSTER-user-NAME in that namespace."
+                description: "Name of the service account in the application's namespace whose tokens log in as this user. If not set, the operator writes a new password to the Secret CLUSTER-user-NAME there."
                 maxLength: 160
                 minLength: 1
                 pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$"
@@ -3077,7 +3077,7 @@ spec:
                 description: "Where the backups of one cluster are stored."
                 properties:
                   caConfigMapName:
-                    description: "A ConfigMap whose ca.crt has the authority of the store's certificate, as PEM. Set it if that authority is a private one."
+                    description: "A ConfigMap whose ca.crt has the CA that signed the S3 server's certificate, as PEM. Set it if that CA is a private one."
                     maxLength: 253
                     minLength: 1
                     pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$"
@@ -3150,7 +3150,7 @@ spec:
                 description: "The earliest moment that can be restored, as the last scheduled backup has found it. Only a KvBackupSchedule has it."
                 type: "string"
               restorableUntil:
-                description: "The moment of the last scheduled backup. With the log you can also restore the moments between the backups, and later ones."
+                description: "The moment whose data the last scheduled backup holds. If the log of changes is uploaded, you can also restore the moments between the backups, and later ones."
                 type: "string"
             type: "object"
         type: "object"
@@ -3220,7 +3220,7 @@ spec:
                 minimum: 1.0
                 type: "integer"
               keepDays:
-                description: "The repository also keeps the backups and the log that a restore to any moment of this many past days needs. Upgrade the cluster first: the jobs run its image, and fail if its kv does not know --keep-for."
+                description: "The repository also keeps the backups and the log that a restore to any moment of this many past days needs. Upgrade an old cluster before you set it: the jobs run the kv command of the cluster's image, and fail if that lacks the option --keep-for."
                 maximum: 36500.0
                 minimum: 1.0
                 type: "integer"
@@ -3232,7 +3232,7 @@ spec:
                 description: "Where the backups of one cluster are stored."
                 properties:
                   caConfigMapName:
-                    description: "A ConfigMap whose ca.crt has the authority of the store's certificate, as PEM. Set it if that authority is a private one."
+                    description: "A ConfigMap whose ca.crt has the CA that signed the S3 server's certificate, as PEM. Set it if that CA is a private one."
                     maxLength: 253
                     minLength: 1
                     pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$"
@@ -3287,11 +3287,11 @@ spec:
                 - message: "scratch.size is an amount of bytes, for example 10Gi"
                   rule: "isQuantity(string(self.size)) && quantity(string(self.size)).isGreaterThan(quantity('0'))"
               suspend:
-                description: "If true, no backup and no test restore starts, and nothing is deleted. The log is still uploaded, unless continuous is false.\nDefault: false"
+                description: "If true, no backup and no test restore starts, and no old backup is deleted. The log of changes is still uploaded, unless continuous is false.\nDefault: false"
                 default: false
                 type: "boolean"
               verifySchedule:
-                description: "When to restore into a scratch directory and compare digests.\nDefault: 0 5 * * *"
+                description: "When to test a backup by restoring it to scratch space and comparing digests, as cron in UTC.\nDefault: 0 5 * * *"
                 default: "0 5 * * *"
                 type: "string"
             required:
@@ -3334,7 +3334,7 @@ spec:
                 description: "The earliest moment that can be restored, as the last scheduled backup has found it. Only a KvBackupSchedule has it."
                 type: "string"
               restorableUntil:
-                description: "The moment of the last scheduled backup. With the log you can also restore the moments between the backups, and later ones."
+                description: "The moment whose data the last scheduled backup holds. If the log of changes is uploaded, you can also restore the moments between the backups, and later ones."
                 type: "string"
             type: "object"
         type: "object"

@@ -49,7 +49,7 @@ spec:
                 description: "Where the backups of one cluster are stored."
                 properties:
                   caConfigMapName:
-                    description: "A ConfigMap whose ca.crt has the authority of the store's certificate, as PEM. Set it if that authority is a private one."
+                    description: "A ConfigMap whose ca.crt has the CA that signed the S3 server's certificate, as PEM. Set it if that CA is a private one."
                     maxLength: 253
                     minLength: 1
                     pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$"
@@ -122,7 +122,7 @@ spec:
                 description: "The earliest moment that can be restored, as the last scheduled backup has found it. Only a KvBackupSchedule has it."
                 type: "string"
               restorableUntil:
-                description: "The moment of the last scheduled backup. With the log you can also restore the moments between the backups, and later ones."
+                description: "The moment whose data the last scheduled backup holds. If the log of changes is uploaded, you can also restore the moments between the backups, and later ones."
                 type: "string"
             type: "object"
         type: "object"

@@ -56,7 +56,7 @@ spec:
                 minimum: 1.0
                 type: "integer"
               keepDays:
-                description: "The repository also keeps the backups and the log that a restore to any moment of this many past days needs. Upgrade the cluster first: the jobs run its image, and fail if its kv does not know --keep-for."
+                description: "The repository also keeps the backups and the log that a restore to any moment of this many past days needs. Upgrade an old cluster before you set it: the jobs run the kv command of the cluster's image, and fail if that lacks the option --keep-for."
                 maximum: 36500.0
                 minimum: 1.0
                 type: "integer"
@@ -68,7 +68,7 @@ spec:
                 description: "Where the backups of one cluster are stored."
                 properties:
                   caConfigMapName:
-                    description: "A ConfigMap whose ca.crt has the authority of the store's certificate, as PEM. Set it if that authority is a private one."
+                    description: "A ConfigMap whose ca.crt has the CA that signed the S3 server's certificate, as PEM. Set it if that CA is a private one."
                     maxLength: 253
                     minLength: 1
                     pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$"
@@ -123,11 +123,11 @@ spec:
                 - message: "scratch.size is an amount of bytes, for example 10Gi"
                   rule: "isQuantity(string(self.size)) && quantity(string(self.size)).isGreaterThan(quantity('0'))"
               suspend:
-                description: "If true, no backup and no test restore starts, and nothing is deleted. The log is still uploaded, unless continuous is false.\nDefault: false"
+                description: "If true, no backup and no test restore starts, and no old backup is deleted. The log of changes is still uploaded, unless continuous is false.\nDefault: false"
                 default: false
                 type: "boolean"
               verifySchedule:
-                description: "When to restore into a scratch directory and compare digests.\nDefault: 0 5 * * *"
+                description: "When to test a backup by restoring it to scratch space and comparing digests, as cron in UTC.\nDefault: 0 5 * * *"
                 default: "0 5 * * *"
                 type: "string"
             required:
@@ -170,7 +170,7 @@ spec:
                 description: "The earliest moment that can be restored, as the last scheduled backup has found it. Only a KvBackupSchedule has it."
                 type: "string"
               restorableUntil:
-                description: "The moment of the last scheduled backup. With the log you can also restore the moments between the backups, and later ones."
+                description: "The moment whose data the last scheduled backup holds. If the log of changes is uploaded, you can also restore the moments between the backups, and later ones."
                 type: "string"
             type: "object"
         type: "object"

@@ -36,7 +36,7 @@ spec:
       name: "Shards"
       priority: 0
       type: "string"
-      description: "Shards with all replicas / all shards, for example 4/4. The meta group counts as one."
+      description: "The fields whole and total as WHOLE/TOTAL, for example 4/4. The meta group counts as one."
     - jsonPath: ".status.operation.type"
       name: "Operation"
       priority: 0
@@ -74,7 +74,7 @@ spec:
                     maxProperties: 32
                     type: "object"
                   externalTrafficPolicy:
-                    description: "Which machines take connections.\nCluster: All. Members and network policies see the address of a machine, not that of the client.\nLocal: Those with a ready member. The address of the client is kept.\nDefault: Cluster"
+                    description: "Which machines take connections.\nCluster: Every machine takes connections. Members and network policies see its address as the source.\nLocal: Only machines with a ready member take connections. The client's address stays the source.\nDefault: Cluster"
                     default: "Cluster"
                     enum:
                     - "Cluster"
@@ -92,12 +92,12 @@ spec:
                     maxItems: 64
                     type: "array"
                   nodePort:
-                    description: "Port on the machines. If not set, Kubernetes chooses one."
+                    description: "Port that the Service opens on every Kubernetes node. If not set, Kubernetes chooses one."
                     maximum: 65535.0
                     minimum: 1.0
                     type: "integer"
                   type:
-                    description: "Type of the Service.\nLoadBalancer: Port 7400 of a load balancer.\nNodePort: A port of the machines."
+                    description: "Type of the Service.\nLoadBalancer: Clients connect to port 7400 of a load balancer.\nNodePort: A port of the machines."
                     enum:
                     - "LoadBalancer"
                     - "NodePort"
@@ -115,7 +115,7 @@ spec:
                   afterSeconds: 600
                 properties:
                   after:
-                    description: "Deprecated: use afterSeconds. A duration such as 1h30m. It counts while afterSeconds has its default."
+                    description: "Deprecated: use afterSeconds. A duration such as 1h30m. It is used instead of afterSeconds while that has its default value."
                     maxLength: 16
                     pattern: "^([0-9]+(ms|s|m|h))+$"
                     type: "string"
@@ -125,7 +125,7 @@ spec:
                     minimum: 1.0
                     type: "integer"
                   mode:
-                    description: "Who decides to replace a lost disk. You do it with replaceDisks.\nAuto: The operator.\nManual: You.\nDefault: Auto"
+                    description: "Auto: the operator replaces a lost disk. Manual: only when you name it in replaceDisks.\nAuto: The operator replaces lost disks or rebalances shards by itself.\nManual: You.\nDefault: Auto"
                     default: "Auto"
                     enum:
                     - "Auto"
@@ -133,7 +133,7 @@ spec:
                     type: "string"
                 type: "object"
               hibernated:
-                description: "If true, the operator stops all pods as soon as every shard has all its replicas. The volumes stay. Set it to false to start the pods again.\nDefault: false"
+                description: "If true, the operator stops all pods as soon as all replicas are running and up to date and no shard moves. The volumes stay. Set it to false to start the pods again.\nDefault: false"
                 default: false
                 type: "boolean"
               image:
@@ -144,7 +144,7 @@ spec:
                   pullSecrets: []
                 properties:
                   pullPolicy:
-                    description: "When Kubernetes downloads the image.\nAlways: At each start of a pod.\nIfNotPresent: If the machine does not have it.\nNever: The image must be on the machine already.\nDefault: IfNotPresent"
+                    description: "When Kubernetes downloads the image.\nAlways: Kubernetes pulls the image at each start of a pod.\nIfNotPresent: Kubernetes pulls the image only if the machine does not have it.\nNever: The image must be on the machine already.\nDefault: IfNotPresent"
                     default: "IfNotPresent"
                     enum:
                     - "Always"
@@ -173,7 +173,7 @@ spec:
                 maxItems: 8
                 type: "array"
               paused:
-                description: "If true, the operator only reports, and passes on new keys of service account tokens. The cluster keeps working, but its certificates are not renewed: they end after 30 to 90 days.\nDefault: false"
+                description: "If true, the operator only reports status, renews the keys that verify service account tokens, and allows evictions that it had blocked. The cluster keeps working, but its certificates are not renewed: they expire after 30 to 90 days.\nDefault: false"
                 default: false
                 type: "boolean"
               pod:
@@ -1245,7 +1245,7 @@ spec:
                     maxItems: 32
                     type: "array"
                   volumeMounts:
-                    description: "Where the server sees these volumes, as in kubectl explain pod.spec.containers.volumeMounts."
+                    description: "The server's mounts of pod.volumes, as in kubectl explain pod.spec.containers.volumeMounts."
                     items:
                       properties:
                         mountPath:
@@ -2033,7 +2033,7 @@ spec:
                     minimum: 0.0
                     type: "integer"
                   mode:
-                    description: "Who decides to move shards so that all members have equal load, for example after new members have joined. You do it with kv rebalance.\nAuto: The operator.\nManual: You.\nDefault: Auto"
+                    description: "Auto: the operator moves shards so that all members have equal load, for example after new members have joined. Manual: you do it with kv rebalance.\nAuto: The operator replaces lost disks or rebalances shards by itself.\nManual: You.\nDefault: Auto"
                     default: "Auto"
                     enum:
                     - "Auto"
@@ -2057,7 +2057,7 @@ spec:
                 - "planId"
                 type: "object"
               replace:
-                description: "Deprecated: use replaceDisks. The operator replaces no disk for this list of members. The condition ReplaceIgnored gives the value of replaceDisks that does."
+                description: "Deprecated and ignored: use replaceDisks. The condition ReplaceIgnored gives the value of replaceDisks that replaces the disks of the members named here."
                 default: []
                 items:
                   maxLength: 64
@@ -2117,7 +2117,7 @@ spec:
                 maxLength: 64
                 type: "string"
               restartTime:
-                description: "Set it to the current time to restart all members one by one. Every change of this field restarts them at once, even if you set a time in the future."
+                description: "Set it to the current time to restart all members one by one. Every change of this field begins that restart immediately, even if you set a time in the future."
                 maxLength: 64
                 type: "string"
                 format: "date-time"
@@ -2125,14 +2125,14 @@ spec:
                 description: "Fills a new cluster from a backup. The cluster is not Ready until that is done."
                 properties:
                   backup:
-                    description: "The id of a backup, from kv backup list."
+                    description: "The id of the backup to restore, from kv backup list."
                     maxLength: 64
                     type: "string"
                   repository:
                     description: "Where the backups of one cluster are stored."
                     properties:
                       caConfigMapName:
-                        description: "A ConfigMap whose ca.crt has the authority of the store's certificate, as PEM. Set it if that authority is a private one."
+                        description: "A ConfigMap whose ca.crt has the CA that signed the S3 server's certificate, as PEM. Set it if that CA is a private one."
                         maxLength: 253
                         minLength: 1
                         pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$"
@@ -2183,7 +2183,7 @@ spec:
                     - message: "scratch.size is an amount of bytes, for example 10Gi"
                       rule: "isQuantity(string(self.size)) && quantity(string(self.size)).isGreaterThan(quantity('0'))"
                   segment:
-                    description: "The last segment of the log to restore; time is then ignored. You need it only after a clock error; the log of the job then names it."
+                    description: "The last segment of the uploaded change log to restore; time is then ignored. You need it only after a clock error, and the output of the restore job then names it."
                     maxLength: 100
                     pattern: "^log/[-0-9a-z]+$"
                     type: "string"
@@ -2209,12 +2209,12 @@ spec:
                     - "Defer"
                     type: "string"
                   readyTimeout:
-                    description: "Deprecated: use readyTimeoutSeconds. A duration such as 1h30m. It counts while readyTimeoutSeconds has its default."
+                    description: "Deprecated: use readyTimeoutSeconds. A duration such as 1h30m. It is used instead of readyTimeoutSeconds while that has its default value."
                     maxLength: 16
                     pattern: "^([0-9]+(ms|s|m|h))+$"
                     type: "string"
                   readyTimeoutSeconds:
-                    description: "Seconds after which a restart counts as stuck: the condition Progressing then has the reason RolloutStuck. The next member is restarted only when every shard has all its replicas again.\nDefault: 600"
+                    description: "Seconds after which a restart counts as stuck: the condition Progressing then has the reason RolloutStuck. The rollout still waits until all replicas are running and up to date.\nDefault: 600"
                     default: 600
                     minimum: 1.0
                     type: "integer"
@@ -2228,12 +2228,12 @@ spec:
                     minimum: 0.0
                     type: "integer"
                   diskFreeMibMin:
-                    description: "A member takes no writes when fewer MiB of its volume are free."
+                    description: "A member takes no new data when less than this many MiB of its volume are free."
                     maximum: 1000000.0
                     minimum: 0.0
                     type: "integer"
                   historyMib:
-                    description: "MiB of these changes that each shard keeps."
+                    description: "The most MiB of its past changes that each shard keeps for watchers and backups."
                     maximum: 1000000.0
                     minimum: 1.0
                     type: "integer"
@@ -2263,7 +2263,7 @@ spec:
                     pattern: "^https?://[-.A-Za-z0-9]+:[0-9]{1,5}$"
                     type: "string"
                   tracingSampleRatio:
-                    description: "Share of the calls without a trace of their own that begin one, for example 0.01."
+                    description: "Fraction of the calls that arrive without a trace context that are traced, for example 0.01."
                     maximum: 1.0
                     minimum: 0.0
                     type: "number"
@@ -2340,7 +2340,7 @@ spec:
                   hosts: "Required"
                 properties:
                   hosts:
-                    description: "Whether each member runs on its own machine.\nRequired: Always. A pod waits until there is a suitable machine.\nPreferred: If possible.\nIgnored: No. Pods can run anywhere.\nDefault: Required"
+                    description: "Whether each member runs on its own machine.\nRequired: The pods must be spread. A pod waits until there is a suitable machine.\nPreferred: The pods are spread if possible, and are scheduled anyway if not.\nIgnored: No. Pods can run anywhere.\nDefault: Required"
                     default: "Required"
                     enum:
                     - "Ignored"
@@ -2348,7 +2348,7 @@ spec:
                     - "Required"
                     type: "string"
                   zones:
-                    description: "Whether the members are spread evenly over the zones. The label topology.kubernetes.io/zone of a machine names its zone.\nRequired: Always. A pod waits until there is a suitable machine.\nPreferred: If possible.\nIgnored: No. Pods can run anywhere.\nDefault: Preferred"
+                    description: "Whether the members are spread evenly over the zones. The label topology.kubernetes.io/zone of a machine names its zone.\nRequired: The pods must be spread. A pod waits until there is a suitable machine.\nPreferred: The pods are spread if possible, and are scheduled anyway if not.\nIgnored: No. Pods can run anywhere.\nDefault: Preferred"
                     default: "Preferred"
                     enum:
                     - "Ignored"
@@ -2357,7 +2357,7 @@ spec:
                     type: "string"
                 type: "object"
               version:
-                description: "Tag of the server's image, for example 0.2.0. If you change it, the members are restarted one by one. Members that are not ready go first. A ready member is restarted only while every shard has all its replicas. A version that is too old for the data does not start."
+                description: "Tag of the server's image, for example 0.2.0. If you change it, the members are restarted one by one. Members that are not ready go first. A ready member is restarted only while all replicas are running and up to date. A version that is too old for the data does not start."
                 maxLength: 128
                 pattern: "^[A-Za-z0-9_][-._A-Za-z0-9]{0,127}$"
                 type: "string"
@@ -2422,10 +2422,10 @@ spec:
                 description: "Version of the cluster's configuration. Every change of members or shards raises it. Pass it to kv with --epoch to make sure that nothing has changed since you looked."
                 type: "integer"
               founders:
-                description: "Number of members that created the cluster. New disks join through them, so the number rises if all their disks are lost."
+                description: "Number of members, counted from the first, that a new disk contacts to join. At first these created the cluster. If all their disks are lost, it rises to the number of pods."
                 type: "integer"
               highestReplicationFactor:
-                description: "The highest spec.replicationFactor so far. If the cluster has more replicas than this, the operator does not lower their number."
+                description: "The highest spec.replicationFactor so far. If the cluster's own replication factor is higher than this, the operator does not lower it."
                 type: "integer"
               initialReplicationFactor:
                 description: "The first spec.replicationFactor. It stays in the settings of the pods."
@@ -2434,7 +2434,7 @@ spec:
                 description: "Label selector of the pods, for autoscalers."
                 type: "string"
               lostMembers:
-                description: "Members whose volume is on a machine that is gone. They get new disks after spec.failover.afterSeconds."
+                description: "Members whose volume is on a machine that is gone. They get new disks after spec.failover.afterSeconds, unless spec.failover.mode is Manual."
                 items:
                   properties:
                     lostTime:
@@ -2540,7 +2540,7 @@ spec:
                     description: "Id of the plan."
                     type: "string"
                   state:
-                    description: "How far the recovery has come.\nRequested: No surviving member has answered yet.\nConfirmed: The surviving members carry out the plan.\nRefused: The operator does not try this plan again.\nRecovered: The cluster has its new id."
+                    description: "How far the recovery has come.\nRequested: The operator asks the surviving members, and none has accepted the plan yet.\nConfirmed: The surviving members carry out the plan.\nRefused: The plan was refused, was cancelled or has expired. The operator no longer sends it.\nRecovered: The recovery is complete, and the cluster runs under a new cluster id."
                     enum:
                     - "Confirmed"
                     - "Recovered"
@@ -2549,7 +2549,7 @@ spec:
                     type: "string"
                 type: "object"
               replacing:
-                description: "Deprecated, like spec.replace: the disk that each of its members had when it was named."
+                description: "Deprecated: for each member in spec.replace, the disk that it had when it was put there."
                 items:
                   properties:
                     name:
@@ -2583,19 +2583,19 @@ spec:
                 description: "How many shards have all their replicas. The meta group, which stores the configuration of the cluster, counts as one shard."
                 properties:
                   atRisk:
-                    description: "Shards that work, but have too few replicas. One more failure can stop them."
+                    description: "Number of shards that work, but with too few running, up-to-date replicas."
                     type: "integer"
                   summary:
-                    description: "Shards with all replicas / all shards, for example 4/4. The meta group counts as one."
+                    description: "The fields whole and total as WHOLE/TOTAL, for example 4/4. The meta group counts as one."
                     type: "string"
                   total:
-                    description: "Number of all shards."
+                    description: "Number of Raft shards, including the meta group. Available keyspaces do not count."
                     type: "integer"
                   unavailable:
-                    description: "Shards without a majority of their replicas. Their keys cannot be read or written until members come back."
+                    description: "Number of shards without a leader or a working majority of their replicas. Their keys cannot be read or written until members come back."
                     type: "integer"
                   whole:
-                    description: "Shards that have all their replicas."
+                    description: "Number of shards that have as many replicas as they should, all running and up to date."
                     type: "integer"
                 type: "object"
               targetVersion:

@@ -48,7 +48,7 @@ spec:
                 - "Strong"
                 type: "string"
               policy:
-                description: "What becomes of concurrent writes in an Available keyspace. If not set, the policy is Siblings. You cannot change it later.\nSiblings: A read returns all of them.\nLastWriteWinsMayLoseData: The latest one stays, and the others are lost.\nCounter: Each value is a counter.\nAddWinsSet: Each value is a set, in which an addition wins over a concurrent removal."
+                description: "What becomes of concurrent writes in an Available keyspace. If not set, the policy is Siblings. You cannot change it later.\nSiblings: A key keeps the values of all concurrent writes, and a read returns them all.\nLastWriteWinsMayLoseData: Of concurrent writes to a key, the latest one stays, and the others are lost.\nCounter: Each value is a counter.\nAddWinsSet: Each value is a set, in which an addition wins over a concurrent removal."
                 enum:
                 - "AddWinsSet"
                 - "Counter"
@@ -85,13 +85,13 @@ spec:
                 description: "A Strong keyspace that has reached its quota refuses puts. If not set, there is no limit."
                 properties:
                   bytes:
-                    description: "Size of all keys and values, for example 10Gi: one copy, not compressed. 0 means no limit."
+                    description: "Limit on the size of all keys and values, for example 10Gi. It counts one copy, not compressed. 0 means no limit."
                     anyOf:
                     - type: "integer"
                     - type: "string"
                     x-kubernetes-int-or-string: true
                   keys:
-                    description: "Number of keys. 0 means no limit.\nDefault: 0"
+                    description: "Limit on the number of keys. 0 means no limit.\nDefault: 0"
                     default: 0
                     minimum: 0.0
                     type: "integer"
@@ -145,7 +145,7 @@ spec:
                 x-kubernetes-list-map-keys:
                 - "type"
               createdId:
-                description: "The id of the cluster and of the keyspace that this resource has created. whenDeleted: Delete drops no other keyspace."
+                description: "CLUSTER-ID/KEYSPACE-ID of the keyspace that this resource has created, if it has created one. whenDeleted: Delete drops no other keyspace."
                 type: "string"
             type: "object"
         type: "object"

@@ -40,7 +40,7 @@ spec:
                 pattern: "^[a-z0-9][-a-z0-9]*$"
                 type: "string"
               bytesPerSecond:
-                description: "Bytes of keys and values per second on each member. 0 means no limit.\nDefault: 0"
+                description: "Limit on the user's bytes of keys and values per second on each member. 0 means no limit.\nDefault: 0"
                 default: 0
                 minimum: 0.0
                 type: "integer"
@@ -51,7 +51,7 @@ spec:
                 pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$"
                 type: "string"
               operationsPerSecond:
-                description: "Gets, puts, deletes and scan pages per second on each member. 0 means no limit.\nDefault: 0"
+                description: "Limit on the user's gets, puts, deletes and scan pages per second and member. 0: no limit.\nDefault: 0"
                 default: 0
                 minimum: 0.0
                 type: "integer"
@@ -63,7 +63,7 @@ spec:
                 maxItems: 64
                 type: "array"
               serviceAccount:
-                description: "Name of a service account in the application's namespace. If not set, the operator makes a password, and writes it to the Secret CLUSTER-user-NAME in that namespace."
+                description: "Name of the service account in the application's namespace whose tokens log in as this user. If not set, the operator writes a new password to the Secret CLUSTER-user-NAME there."
                 maxLength: 160
                 minLength: 1
                 pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$"

@@ -72,7 +72,8 @@ public final class Environment {
   /// Parses `RINGHOLD_CONNECT_TO`, which maps node addresses to the addresses to dial instead.
   private Map<String, String> connectTo() {
     var connectTo = new HashMap<String, String>();
-    String pairs = variable("RINGHOLD_CONNECT_TO").or(() -> variable("RINGHOLD_DETOURS")).orElse("");
+    String pairs =
+        variable("RINGHOLD_CONNECT_TO").or(() -> variable("RINGHOLD_DETOURS")).orElse("");
     for (String pair : pairs.isBlank() ? new String[0] : pairs.strip().split(",", -1)) {
       String[] fromAndTo = pair.split("=", -1);
       if (fromAndTo.length != 2

@@ -4,7 +4,6 @@ import static io.ringhold.server.cluster.LeaderPlacement.leaders;
 
 import com.google.common.collect.Sets;
 import io.ringhold.ring.Arc;
-import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -23,9 +22,6 @@ import org.jspecify.annotations.Nullable;
 /// A split cannot be undone and makes log entries smaller. So it must give work to a node that led
 /// nothing, which also limits the number of these splits to the number of nodes.
 public final class BusyLeaderSplitPolicy {
-  /// A node counts as busy if it uses at least this fraction of all its processors.
-  private static final double BUSY = 0.7;
-
   /// The fewest writes per log entry at which a shard is split for its write load. With fewer, the
   /// overhead of each entry costs the most, and two shards would write twice as many entries.
   private static final int WRITES_PER_ENTRY = 48;
@@ -35,50 +31,39 @@ public final class BusyLeaderSplitPolicy {
 
   private record Leadership(String store, int shard, Arc arc) {}
 
-  private final long minuteNanos;
   private Map<String, NodeLoad> last = Map.of();
-  private long lastAtNanos;
   private Map<Leadership, Integer> busyMinutes = Map.of();
   private Set<String> spareNodes = Set.of();
 
-  public BusyLeaderSplitPolicy(Duration minute) {
-    this.minuteNanos = minute.toNanos();
-  }
-
   /// Counts for how many minutes in a row each shard has kept its leader's CPU busy.
-  ///
-  /// @param loads the load of each node, by store id
-  public void observe(ClusterState state, Map<String, NodeLoad> loads, long nowNanos) {
-    long elapsed = nowNanos - lastAtNanos;
-    if (!last.isEmpty() && elapsed < minuteNanos) {
-      return;
-    }
+  public void observe(ClusterState state, LoadMinute minute) {
     Map<Leadership, Integer> busy = new HashMap<>();
     Set<String> spare = new HashSet<>();
-    loads.forEach((store, now) -> {
-      NodeLoad before = last.get(store);
-      // Nothing is known of a longer gap, in which another node may have led the meta group.
-      if (before == null || elapsed > 2 * minuteNanos) {
-        return;
-      }
-      boolean isBusy = now.busyNanos() - before.busyNanos() >= BUSY * (double) elapsed;
-      if (!isBusy && now.led().isEmpty()) {
-        spare.add(store);
-      }
-      now.led()
-          .forEach((shard, load) -> {
-            if (isBusy
-                && shard < state.shards()
-                && isLoaded(before.led().get(shard), load, elapsed)) {
-              var leadership = new Leadership(store, shard, state.sharding().arcOf(shard));
-              busy.put(leadership, busyMinutes.getOrDefault(leadership, 0) + 1);
-            }
-          });
-    });
+    minute
+        .after()
+        .forEach((store, now) -> {
+          NodeLoad before = minute.before().get(store);
+          LoadMinute.Usage usage = minute.usage(store).orElse(null);
+          if (before == null || usage == null) {
+            return;
+          }
+          boolean isBusy = usage.busyShare() >= LoadMinute.BUSY;
+          if (!isBusy && now.led().isEmpty()) {
+            spare.add(store);
+          }
+          now.led()
+              .forEach((shard, load) -> {
+                if (isBusy
+                    && shard < state.shards()
+                    && isLoaded(before.led().get(shard), load, minute.elapsedNanos())) {
+                  var leadership = new Leadership(store, shard, state.sharding().arcOf(shard));
+                  busy.put(leadership, busyMinutes.getOrDefault(leadership, 0) + 1);
+                }
+              });
+        });
     busyMinutes = busy;
     spareNodes = spare;
-    last = loads;
-    lastAtNanos = nowNanos;
+    last = minute.after();
   }
 
   /// Whether the shard had enough requests to explain a busy CPU, which may also be compacting.

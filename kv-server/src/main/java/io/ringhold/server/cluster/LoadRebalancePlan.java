@@ -29,11 +29,29 @@ public record LoadRebalancePlan(ClusterState next, String note) {
     ClusterState spread = LeaderPlacement.spread(state);
     List<List<String>> even =
         WeightPlanner.even(spread.placement(), state.activeDisks(), loads.weights(), loads.room());
-    return even.equals(spread.placement())
+    ClusterState next = towards(spread, even, nowMs);
+    if (next.moves().open().isEmpty()) {
+      spread = withSharedLeadersOf(state, spread);
+      next = withSharedLeadersOf(state, next);
+    }
+    return next.placement().equals(spread.placement()) && next.moves().open().isEmpty()
         ? new LoadRebalancePlan(same, "")
         : new LoadRebalancePlan(
-            towards(spread, even, nowMs).asOneChangeOf(state),
-            "some nodes have far more bytes or load than others");
+            next.asOneChangeOf(state), "some nodes have far more bytes or load than others");
+  }
+
+  /// Returns `planned`, in which shards that have one leader in `before` keep it. A rebalance and
+  /// the [SharedLeaderPolicy] would otherwise undo each other's changes for ever.
+  private static ClusterState withSharedLeadersOf(ClusterState before, ClusterState planned) {
+    ClusterState next = planned;
+    for (ColocatedShards group : ColocatedShards.of(before)) {
+      if (group.haveOneLeader()) {
+        for (int shard : group.shards()) {
+          next = next.withStoresOf(shard, before.storesOf(shard));
+        }
+      }
+    }
+    return next;
   }
 
   /// Returns how many shards have another preferred leader in this plan than in `before`.

@@ -3,11 +3,13 @@ package io.ringhold.server.membership;
 import io.ringhold.server.cluster.BusyLeaderSplitPolicy;
 import io.ringhold.server.cluster.ClusterState;
 import io.ringhold.server.cluster.Drains;
+import io.ringhold.server.cluster.LoadMinute;
 import io.ringhold.server.cluster.Member;
 import io.ringhold.server.cluster.Move;
 import io.ringhold.server.cluster.NextMoveStep;
 import io.ringhold.server.cluster.NodeRegistration;
 import io.ringhold.server.cluster.RecoveredCluster;
+import io.ringhold.server.cluster.SharedLeaderPolicy;
 import io.ringhold.server.cluster.SizeSplitPolicy;
 import io.ringhold.server.failure.Causes;
 import io.ringhold.server.time.Deadline;
@@ -49,7 +51,9 @@ public final class ClusterController implements AutoCloseable {
   private final InstantSource clock;
   private final MoveExecutor moves;
   private final KeyspaceQuotas quotas;
-  private final BusyLeaderSplitPolicy busyLeaders;
+  private final LoadMinute.Sampler loadMinutes;
+  private final BusyLeaderSplitPolicy busyLeaders = new BusyLeaderSplitPolicy();
+  private final SharedLeaderPolicy sharedLeaders = new SharedLeaderPolicy();
   private final ShardSplitter splitter;
   private final ReplicaStatusProber prober;
   private final VoterReconciler voters;
@@ -70,7 +74,7 @@ public final class ClusterController implements AutoCloseable {
     this.founding = founding;
     this.peerCalls = peerCalls;
     this.clock = clock;
-    this.busyLeaders = new BusyLeaderSplitPolicy(timing.loadPeriod());
+    this.loadMinutes = new LoadMinute.Sampler(timing.loadPeriod());
     var catchUps = new CatchUpTimeouts(timing.repairPeriod());
     this.prober = new ReplicaStatusProber(peerCalls, Thread::startVirtualThread, System::nanoTime);
     this.voters = new VoterReconciler(peerCalls, prober);
@@ -175,7 +179,15 @@ public final class ClusterController implements AutoCloseable {
       return;
     }
     GroupSurvey survey = GroupSurvey.of(state, peerCalls);
-    busyLeaders.observe(state, survey.loads(), System.nanoTime());
+    LoadMinute minute = loadMinutes.add(survey.loads(), System.nanoTime()).orElse(null);
+    if (minute != null) {
+      busyLeaders.observe(state, minute);
+      SharedLeaderPolicy.Change change = sharedLeaders.decide(state, minute).orElse(null);
+      if (change != null && meta.replace(state, change.next())) {
+        LOG.log(Level.INFO, "{0}", change.reason());
+        return;
+      }
+    }
     List<NextMoveStep.Group> groups = voters.repair(state, survey);
     splitter.splitLargeOrBusy(state, groups.subList(1, groups.size()));
   }

@@ -21,18 +21,22 @@ public sealed interface LeaderReport {
   /// The node runs an older build, which has to be asked for each shard.
   record Unsupported() implements LeaderReport {}
 
-  /// Reports this node's CPU time, and the voters and request counts of the shards that it leads.
+  /// Reports this node's CPU time and disk waits, and the voters and request counts of the shards
+  /// that it leads.
   ///
   /// @param deadline a group whose majority has not answered by then is reported as unconfirmed
   static Answered of(RaftNode raft, Deadline deadline) throws InterruptedException {
     List<Replica> led = raft.replicas().stream().filter(Replica::leads).toList();
     Duration used = ProcessHandle.current().info().totalCpuDuration().orElse(Duration.ZERO);
+    int processors = Runtime.getRuntime().availableProcessors();
     return new Answered(
         ParallelCalls.ask(
             led.stream().map(Replica::shard).toList(),
             shard -> raft.admin().group(shard, deadline)),
         new NodeLoad(
-            used.toNanos() / Runtime.getRuntime().availableProcessors(),
+            used.toNanos() / processors,
+            processors,
+            raft.engine().stats().diskReads().waitNanos(),
             led.stream()
                 .filter(replica -> replica.shard() != ClusterState.META)
                 .collect(Collectors.toMap(Replica::shard, LeaderReport::load))));

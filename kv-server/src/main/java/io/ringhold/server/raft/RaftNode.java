@@ -224,7 +224,7 @@ public final class RaftNode implements AutoCloseable {
             reconnector,
             fitness,
             elections);
-    this.balancer = new LeaderBalancer(leaderTransfer, timing(), peers);
+    this.balancer = new LeaderBalancer(leaderTransfer, timing(), peers, peerDisks);
     this.tasks =
         new ReplicaLifecycleTasks(
             engine,

@@ -17,7 +17,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 class BusyLeaderSplitPolicyTest {
   private static final Duration MINUTE = Duration.ofMinutes(1);
 
-  private final BusyLeaderSplitPolicy rule = new BusyLeaderSplitPolicy(MINUTE);
+  private final BusyLeaderSplitPolicy rule = new BusyLeaderSplitPolicy();
+  private final LoadMinute.Sampler sampler = new LoadMinute.Sampler(MINUTE);
   private final Map<String, Long> busyNanos = new HashMap<>();
   private ClusterState state = States.even(6, 2);
   private long minute;
@@ -87,7 +88,7 @@ class BusyLeaderSplitPolicyTest {
           state.members().stream()
               .map(Member::storeId)
               .collect(Collectors.toMap(store -> store, this::load));
-      rule.observe(state, loads, minute * MINUTE.toNanos());
+      rule.observe(state, sampler.add(loads, minute * MINUTE.toNanos()).orElseThrow());
       rule.split(state, _ -> fit)
           .ifPresent(next -> state = Objects.requireNonNull(next.split()).done(next, 0));
     }
@@ -107,6 +108,6 @@ class BusyLeaderSplitPolicyTest {
       }
     }
     long used = MINUTE.toNanos() * (led.isEmpty() ? followerPercent : leaderPercent) / 100;
-    return new NodeLoad(busyNanos.merge(store, used, Long::sum), led);
+    return new NodeLoad(busyNanos.merge(store, used, Long::sum), 2, 0, led);
   }
 }

@@ -160,6 +160,21 @@ class LoadRebalancePlanTest {
   }
 
   @Test
+  void aRebalanceLeavesASharedLeaderToThePolicyThatChoseIt() {
+    ClusterState shared = ColocatedShards.of(cluster("xyz", 6)).getFirst().withOneLeader();
+
+    for (int first = 0; first < 6; first++) {
+      for (int second = 0; second < first; second++) {
+        var busy =
+            List.of(shared.sharding().starts().get(first), shared.sharding().starts().get(second));
+        LoadRebalancePlan plan = LoadRebalancePlan.of(loads(shared, busy), 0);
+        assertThat(plan.next().placement()).isEqualTo(shared.placement());
+        assertThat(plan.note()).isEmpty();
+      }
+    }
+  }
+
+  @Test
   void underAWanderingLoadTheOperatorAlwaysComesToRestWithFewShards() {
     int grown = 0;
     long firstSeed = Long.getLong("ringhold.seed", System.nanoTime());

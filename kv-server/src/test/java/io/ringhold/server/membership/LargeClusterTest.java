@@ -238,7 +238,7 @@ class LargeClusterTest {
       calls.incrementAndGet();
       var groups = ledBy(at).stream().collect(Collectors.toMap(shard -> shard, this::confirmed));
       return exceptions.getOrDefault(
-          at.name(), new LeaderReport.Answered(groups, new NodeLoad(0, Map.of())));
+          at.name(), new LeaderReport.Answered(groups, new NodeLoad(0, 2, 0, Map.of())));
     }
 
     @Override

@@ -28,7 +28,11 @@ final class GroupMessages {
   }
 
   static DescribeGroupsResponse response(LeaderReport.Answered report) {
-    var response = DescribeGroupsResponse.newBuilder().setBusyNanos(report.load().busyNanos());
+    var response =
+        DescribeGroupsResponse.newBuilder()
+            .setBusyNanos(report.load().busyNanos())
+            .setProcessors(report.load().processors())
+            .setDiskWaitNanos(report.load().diskWaitNanos());
     for (var group : report.groups().entrySet()) {
       var shard = DescribeGroupsResponse.Shard.newBuilder().setGroup(response(group.getValue()));
       if (report.load().led().get(group.getKey()) instanceof NodeLoad.Shard load) {
@@ -70,6 +74,9 @@ final class GroupMessages {
                     shard.hasBorder() ? OptionalLong.of(shard.getBorder()) : OptionalLong.empty()));
           }
         });
-    return new LeaderReport.Answered(groups, new NodeLoad(response.getBusyNanos(), led));
+    return new LeaderReport.Answered(
+        groups,
+        new NodeLoad(
+            response.getBusyNanos(), response.getProcessors(), response.getDiskWaitNanos(), led));
   }
 }

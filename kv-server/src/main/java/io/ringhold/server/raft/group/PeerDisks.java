@@ -60,6 +60,11 @@ public final class PeerDisks {
     return known.refusal(shard, use);
   }
 
+  /// Whether a peer has reported that its disk has no room for new data.
+  public boolean isFull(String peer) {
+    return full.get(peer) instanceof DiskRoom room && room.refused().contains(DiskUse.GROWS);
+  }
+
   /// Whether some shard would lack a majority of live voters with disk space without this node.
   public boolean needsThisNode() {
     return known.needsSelf();

@@ -1,6 +1,7 @@
 package io.ringhold.server.raft.leadership;
 
 import io.ringhold.server.raft.group.ElectionCandidate;
+import io.ringhold.server.raft.group.PeerDisks;
 import io.ringhold.server.raft.group.RaftMemberView;
 import io.ringhold.server.raft.group.RaftPeerClient;
 import io.ringhold.server.raft.group.ReplicaReport;
@@ -42,14 +43,17 @@ public final class LeaderBalancer {
   private final LeadershipTransfer leaderTransfer;
   private final Timing timing;
   private final RaftPeerClient peers;
+  private final PeerDisks disks;
   private volatile Map<Integer, List<String>> preferredLeaders = Map.of();
   private final Map<Integer, Streak> goodChecks = new ConcurrentHashMap<>();
   private final Map<Integer, Long> givenAtNanos = new ConcurrentHashMap<>();
 
-  public LeaderBalancer(LeadershipTransfer leaderTransfer, Timing timing, RaftPeerClient peers) {
+  public LeaderBalancer(
+      LeadershipTransfer leaderTransfer, Timing timing, RaftPeerClient peers, PeerDisks disks) {
     this.leaderTransfer = leaderTransfer;
     this.timing = timing;
     this.peers = peers;
+    this.disks = disks;
   }
 
   public void prefer(Map<Integer, List<String>> peerIds) {
@@ -92,6 +96,7 @@ public final class LeaderBalancer {
                 peer.peerId().equals(peerId)
                     && peer.lastResponseMs() <= timing.prompt().toMillis()
                     && report.committedIndex() - peer.matchIndex() <= RaftMemberView.NEAR)
+        && !disks.isFull(peerId)
         && !hasJustComeBack(replica.shard())
         && isFit(peerId, replica);
   }

@@ -27,6 +27,8 @@ class GroupMessagesTest {
                 new GroupReport.Unconfirmed("no majority")),
             new NodeLoad(
                 9,
+                10,
+                11,
                 Map.of(
                     0,
                     new NodeLoad.Shard(1, 2, 3, OptionalLong.of(-4)),

@@ -3,12 +3,16 @@ package io.ringhold.server.raft.leadership;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.ringhold.server.disk.DiskUse;
 import io.ringhold.server.raft.SideBySide;
 import io.ringhold.server.raft.TestCluster;
+import io.ringhold.server.raft.group.DiskRoom;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -29,6 +33,31 @@ class LeaderBalancerTest {
       await()
           .atMost(TestCluster.TIMEOUT)
           .until(() -> others.getLast().equals(cluster.replica(leader).leader()));
+    }
+  }
+
+  @Test
+  void aPreferredLeaderWithAFullDiskGetsNoShardUntilItHasRoom(@TempDir Path root) throws Exception {
+    try (var cluster = new TestCluster(root, TestCluster.Weakness.none())) {
+      String leader = cluster.awaitLeader();
+      String preferred = TestCluster.othersThan(leader).getFirst();
+      cluster.diskRoom = new DiskRoom(Set.of(DiskUse.GROWS), false);
+      // The clock is polled as often as the preferred leader is checked.
+      var polls = new AtomicInteger();
+      cluster.answersTime =
+          (from, to) -> {
+            polls.addAndGet(from.equals(leader) && to.equals(preferred) ? 1 : 0);
+            return true;
+          };
+      String peerId = cluster.replica(preferred).view().peerId();
+      cluster.raft(leader).preferLeaders(Map.of(TestCluster.SHARD, List.of(peerId)));
+
+      int enough = 2 * LeaderBalancer.checksBefore(0, Map.of());
+      await().atMost(TestCluster.TIMEOUT).until(() -> polls.get() > enough);
+      assertThat(cluster.awaitLeader()).isEqualTo(leader);
+
+      cluster.diskRoom = DiskRoom.ROOM;
+      await().atMost(TestCluster.TIMEOUT).until(() -> cluster.replica(preferred).leads());
     }
   }
 
