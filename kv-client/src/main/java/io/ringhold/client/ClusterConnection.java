@@ -18,7 +18,7 @@ record ClusterConnection(ChannelPool channels, ClusterMapCache mapCache, ScanRou
             traces,
             options.attemptTimeout(),
             ChannelPool.CONNECT_TIME_MAX);
-    var mapCache = new ClusterMapCache(channels, epochs, options.endpoints());
+    var mapCache = new ClusterMapCache(channels, epochs, options.endpoints(), System::nanoTime);
     return new ClusterConnection(channels, mapCache, new ScanRouter(mapCache));
   }
 

@@ -14,6 +14,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -23,13 +24,18 @@ final class ClusterMapCache {
   private static final Duration MAP_TIMEOUT = Duration.ofSeconds(1);
   private static final Duration BETWEEN_REFRESHES = Duration.ofMillis(100);
 
+  /// The age at which a read refreshes the map. A former leader serves reads without an error, but
+  /// at about half the speed, so a client that only reads would never learn of the new one.
+  private static final Duration MAP_AGE_MAX = Duration.ofSeconds(5);
+
   private final ChannelPool channels;
   private final EpochInterceptor epochs;
   private final List<String> endpoints;
   private final ReentrantLock fetching = new ReentrantLock();
   private final NodeReachability reachability;
   private final Set<String> asked = ConcurrentHashMap.newKeySet();
-  private final AtomicLong nextRefresh = new AtomicLong(System.nanoTime());
+  private final AtomicLong nextRefresh;
+  private final LongSupplier nanos;
   private final Set<String> withoutNode = ConcurrentHashMap.newKeySet();
   private final Map<Integer, String> guessedLeaders = new ConcurrentHashMap<>();
 
@@ -44,12 +50,15 @@ final class ClusterMapCache {
   private volatile @Nullable String stickyAddress;
   private volatile @Nullable ClusterMap known;
 
-  ClusterMapCache(ChannelPool channels, EpochInterceptor epochs, List<String> endpoints) {
+  ClusterMapCache(
+      ChannelPool channels, EpochInterceptor epochs, List<String> endpoints, LongSupplier nanos) {
+    this.nanos = nanos;
+    nextRefresh = new AtomicLong(nanos.getAsLong());
     this.channels = channels;
     this.epochs = epochs;
     this.endpoints = endpoints;
     proxies = new HashSet<>(endpoints);
-    reachability = new NodeReachability(endpoints, System::nanoTime);
+    reachability = new NodeReachability(endpoints, nanos);
     epochs.whenOutdated(this::refresh);
   }
 
@@ -169,7 +178,7 @@ final class ClusterMapCache {
 
   /// @param first the address to ask before the others
   void refresh(@Nullable String first) {
-    long now = System.nanoTime();
+    long now = nanos.getAsLong();
     long due = nextRefresh.get();
     if (now - due >= 0 && nextRefresh.compareAndSet(due, now + BETWEEN_REFRESHES.toNanos())) {
       DaemonThreads.start("ringhold-map", () -> refreshOnce(first));
@@ -261,6 +270,9 @@ final class ClusterMapCache {
     map.leaderOf(shard).ifPresent(leader -> addresses.add(leader.address()));
     if (addresses.isEmpty() || !useOrProbe(addresses.get(0))) {
       return List.of();
+    }
+    if (nanos.getAsLong() - nextRefresh.get() > MAP_AGE_MAX.toNanos()) {
+      refresh(addresses.get(0));
     }
     for (String name : map.shards().get(shard).replicas()) {
       map.node(name)

@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -159,6 +160,28 @@ class EpochTest {
   }
 
   @Test
+  void aClientThatOnlyReadsLearnsOfANewLeader() throws InterruptedException {
+    var endpoints = List.of(cluster.node("a").address());
+    var epochs = new EpochInterceptor();
+    var nanos = new AtomicLong();
+    try (var channels =
+        new ChannelPool(
+            FakeCluster::connecting, endpoints, epochs, TracePropagator.NONE, TIMEOUT, TIMEOUT)) {
+      var maps = new ClusterMapCache(channels, epochs, endpoints, nanos::get);
+      maps.fetch(Deadline.in(TIMEOUT));
+      cluster.lead("b");
+      assertThat(maps.replicas(0)).first().isEqualTo(cluster.node("a").address());
+
+      nanos.addAndGet(Duration.ofSeconds(6).toNanos());
+
+      await()
+          .atMost(TIMEOUT)
+          .untilAsserted(
+              () -> assertThat(maps.replicas(0)).first().isEqualTo(cluster.node("b").address()));
+    }
+  }
+
+  @Test
   void aLateQuestionToANodeThatLeftLeavesNoConnection() throws InterruptedException {
     var leaving = cluster.node("a");
     var endpoints = List.of(leaving.address());
@@ -166,7 +189,7 @@ class EpochTest {
     try (var channels =
         new ChannelPool(
             FakeCluster::connecting, endpoints, epochs, TracePropagator.NONE, TIMEOUT, TIMEOUT)) {
-      var maps = new ClusterMapCache(channels, epochs, endpoints);
+      var maps = new ClusterMapCache(channels, epochs, endpoints, System::nanoTime);
       maps.fetch(Deadline.in(TIMEOUT));
       cluster.lead("b");
       cluster.leave("a");

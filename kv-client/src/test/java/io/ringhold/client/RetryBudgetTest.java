@@ -43,7 +43,7 @@ class RetryBudgetTest {
                 time,
                 time)) {
       var leader = cluster.node("a").next(FakeNode.error(Errors.retry("OVERLOADED", 0, Map.of())));
-      var map = new ClusterMapCache(channels, epochs, List.of(leader.address()));
+      var map = new ClusterMapCache(channels, epochs, List.of(leader.address()), System::nanoTime);
       var _ =
           new ShardRetryLoop(
                   channels,

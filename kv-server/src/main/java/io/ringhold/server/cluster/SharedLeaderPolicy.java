@@ -44,13 +44,25 @@ public final class SharedLeaderPolicy {
 
   private final Map<Set<String>, Backoff> backoffsByStores = new HashMap<>();
   private long currentMinute;
+  private boolean haveLeadersJustMoved;
 
-  /// Returns a change of the leaders of at most one group of shards. Call it once for each minute.
+  /// Returns a change of the leaders of at most one group of shards, and a minute later one that
+  /// only raises the epoch. Call it once for each minute.
   public Optional<Change> decide(ClusterState state, LoadMinute minute) {
     currentMinute++;
     backoffsByStores
         .values()
         .removeIf(old -> currentMinute > old.endMinute() + BACKOFF_MINUTES_MAX);
+    Optional<Change> change = changeOfLeaders(state, minute);
+    boolean tellsClients = haveLeadersJustMoved && change.isEmpty();
+    haveLeadersJustMoved = change.isPresent();
+    // A Java client of release 0.2.0 that only reads looks for new leaders only in a new epoch.
+    return tellsClients
+        ? Optional.of(new Change(state.asOneChangeOf(state), "clients are told of the new leaders"))
+        : change;
+  }
+
+  private Optional<Change> changeOfLeaders(ClusterState state, LoadMinute minute) {
     List<ColocatedShards> groups = ColocatedShards.of(state);
     return groups.stream()
         .filter(group -> !group.areSpread() && isOverloaded(group.mainLeader(), minute))

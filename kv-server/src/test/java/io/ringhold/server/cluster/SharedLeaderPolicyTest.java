@@ -50,6 +50,7 @@ class SharedLeaderPolicyTest {
 
     writesPerSecond = 0;
     assertThat(leadersAfter(100)).hasSize(1);
+    assertThat(state.epoch()).as("raised once more for clients").isEqualTo(before.epoch() + 2);
   }
 
   @Test
@@ -161,8 +162,10 @@ class SharedLeaderPolicyTest {
       policy
           .decide(state, sampler.add(loads, minute * MINUTE.toNanos()).orElseThrow())
           .ifPresent(change -> {
+            if (!change.next().placement().equals(state.placement())) {
+              changedInMinutes.add(minute);
+            }
             state = change.next();
-            changedInMinutes.add(minute);
           });
     }
     return state.placement().stream()
