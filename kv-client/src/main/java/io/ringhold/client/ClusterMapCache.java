@@ -24,9 +24,9 @@ final class ClusterMapCache {
   private static final Duration MAP_TIMEOUT = Duration.ofSeconds(1);
   private static final Duration BETWEEN_REFRESHES = Duration.ofMillis(100);
 
-  /// The age at which a read refreshes the map. A former leader serves reads without an error, but
-  /// at about half the speed, so a client that only reads would never learn of the new one.
-  private static final Duration MAP_AGE_MAX = Duration.ofSeconds(5);
+  /// How often linearizable reads refresh the map. A former leader serves reads without an error,
+  /// but at about half the speed, so a client that only reads would never learn of the new one.
+  private static final Duration REFRESH_PERIOD = Duration.ofSeconds(5);
 
   private final ChannelPool channels;
   private final EpochInterceptor epochs;
@@ -261,6 +261,7 @@ final class ClusterMapCache {
   }
 
   /// Returns a shard's reachable replicas, leader first; none unless a known leader is reachable.
+  /// It also begins a refresh of the map once in each [#REFRESH_PERIOD].
   List<String> replicas(int shard) {
     ClusterMap map = known;
     if (map == null) {
@@ -271,7 +272,7 @@ final class ClusterMapCache {
     if (addresses.isEmpty() || !useOrProbe(addresses.get(0))) {
       return List.of();
     }
-    if (nanos.getAsLong() - nextRefresh.get() > MAP_AGE_MAX.toNanos()) {
+    if (nanos.getAsLong() - nextRefresh.get() > REFRESH_PERIOD.toNanos()) {
       refresh(addresses.get(0));
     }
     for (String name : map.shards().get(shard).replicas()) {

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -161,7 +162,8 @@ class EpochTest {
 
   @Test
   void aClientThatOnlyReadsLearnsOfANewLeader() throws InterruptedException {
-    var endpoints = List.of(cluster.node("a").address());
+    // A node that is no endpoint would be probed, which fetches a map too.
+    var endpoints = Stream.of("a", "b", "c").map(name -> cluster.node(name).address()).toList();
     var epochs = new EpochInterceptor();
     var nanos = new AtomicLong();
     try (var channels =

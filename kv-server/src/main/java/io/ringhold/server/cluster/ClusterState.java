@@ -173,6 +173,12 @@ public record ClusterState(
     return next(draft -> draft.placement = next);
   }
 
+  /// Returns the next document, in which one of the shard's disks comes first, and so should lead.
+  ClusterState withPreferredLeader(int shard, String storeId) {
+    return withStoresOf(
+        shard, Stream.concat(Stream.of(storeId), storesOf(shard).stream()).distinct().toList());
+  }
+
   ClusterState withShards(List<List<String>> nextPlacement, Sharding nextSharding) {
     return next(draft -> {
       draft.placement = nextPlacement;

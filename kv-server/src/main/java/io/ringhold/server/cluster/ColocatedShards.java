@@ -9,7 +9,6 @@ import java.util.Set;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
 /// Two or more shards that have their replicas on the same disks, which hold no other shard. So one
 /// node could lead them all, and the load of these nodes is the load of these shards.
@@ -71,11 +70,7 @@ record ColocatedShards(ClusterState state, List<String> stores, List<Integer> sh
   private ClusterState withLeaders(IntFunction<String> leaderByPosition) {
     ClusterState next = state;
     for (int i = 0; i < shards.size(); i++) {
-      Stream<String> placed = state.storesOf(shards.get(i)).stream();
-      next =
-          next.withStoresOf(
-              shards.get(i),
-              Stream.concat(Stream.of(leaderByPosition.apply(i)), placed).distinct().toList());
+      next = next.withPreferredLeader(shards.get(i), leaderByPosition.apply(i));
     }
     return next.asOneChangeOf(state);
   }

@@ -42,9 +42,11 @@ public final class HotShardSplitPolicy {
     this.state = loads.state();
     this.nowMs = nowMs;
     this.weights = loads.weights();
+    // A follower of a shared leader is not idle, because it may have to lead at any time.
+    List<List<String>> placement = LeaderPlacement.spread(state).placement();
     this.disks =
         state.activeDisks().stream()
-            .map(node -> new Disk(node, NodeWeight.on(node.name(), state.placement(), weights)))
+            .map(node -> new Disk(node, NodeWeight.on(node.name(), placement, weights)))
             .toList();
     this.obstacle = loads.obstacle().orElse(null);
   }

@@ -8,7 +8,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /// Reorders each shard's replicas in the placement so that preferred leaders are spread evenly.
 final class LeaderPlacement {
@@ -44,9 +43,7 @@ final class LeaderPlacement {
     return stores.stream()
         .filter(store -> !leaders(state).contains(store) && state.has(store, Member.State.ACTIVE))
         .findFirst()
-        .map(leader ->
-            state.withStoresOf(
-                shard, Stream.concat(Stream.of(leader), stores.stream()).distinct().toList()));
+        .map(leader -> state.withPreferredLeader(shard, leader));
   }
 
   static Set<String> leaders(ClusterState state) {

@@ -40,8 +40,8 @@ public record LoadMinute(
   ///
   /// @param busyShare the fraction of the time of all its processors
   /// @param processors see [NodeLoad#processors]
-  /// @param diskReads the mean number of reads that were waiting for its disk
-  record Usage(double busyShare, int processors, double diskReads) {}
+  /// @param meanWaitingReads the mean number of reads that were waiting for its disk
+  record Usage(double busyShare, int processors, double meanWaitingReads) {}
 
   /// Returns empty if one of the node's reports is missing, or if its process has restarted.
   Optional<Usage> usage(String store) {

@@ -21,8 +21,9 @@ public final class SharedLeaderPolicy {
   /// long before all processors are in use, and so much load fills its batches anyway.
   private static final int PROCESSORS_MAX = 4;
 
-  /// The mean processor utilization of their nodes below which shards may get one leader. A
-  /// follower has about half the work of a leader, so that leader stays below [LoadMinute#BUSY].
+  /// The mean processor utilization of their nodes below which shards may get one leader. Under
+  /// writes a follower has about half the work of a leader, so that leader stays below
+  /// [LoadMinute#BUSY]. Under reads it may not, and the backoff then keeps further tries rare.
   private static final double UTILIZATION_FOR_ONE_LEADER = 0.4;
 
   /// Shards get one leader only if fewer reads than this wait for each node's disk, on average. One
@@ -70,7 +71,7 @@ public final class SharedLeaderPolicy {
         .map(this::spread)
         .or(() ->
             groups.stream()
-                .filter(group -> mayGetOneLeader(group) && gainByOneLeader(group, minute))
+                .filter(group -> mayGetOneLeader(group) && wouldGainFromOneLeader(group, minute))
                 .findFirst()
                 .map(SharedLeaderPolicy::giveOneLeader));
   }
@@ -79,7 +80,8 @@ public final class SharedLeaderPolicy {
     return minute
         .usage(store)
         .filter(usage ->
-            utilization(usage) >= LoadMinute.BUSY || usage.diskReads() >= DISK_READS_FOR_SPREADING)
+            utilization(usage) >= LoadMinute.BUSY
+                || usage.meanWaitingReads() >= DISK_READS_FOR_SPREADING)
         .isPresent();
   }
 
@@ -100,7 +102,7 @@ public final class SharedLeaderPolicy {
         && group.stores().stream().allMatch(store -> state.has(store, Member.State.ACTIVE));
   }
 
-  private static boolean gainByOneLeader(ColocatedShards group, LoadMinute minute) {
+  private static boolean wouldGainFromOneLeader(ColocatedShards group, LoadMinute minute) {
     // A node of an older build reports no processors, and would not report that its disk is busy.
     List<LoadMinute.Usage> usages =
         group.stores().stream()
@@ -108,7 +110,7 @@ public final class SharedLeaderPolicy {
             .filter(usage -> usage.processors() > 0)
             .toList();
     return usages.size() == group.stores().size()
-        && usages.stream().allMatch(usage -> usage.diskReads() < DISK_READS_FOR_ONE_LEADER)
+        && usages.stream().allMatch(usage -> usage.meanWaitingReads() < DISK_READS_FOR_ONE_LEADER)
         && usages.stream().mapToDouble(SharedLeaderPolicy::utilization).average().orElseThrow()
             < UTILIZATION_FOR_ONE_LEADER
         && group.shards().stream().mapToDouble(minute::requestsPerSecond).sum()

@@ -77,6 +77,26 @@ class LoadRebalancePlanTest {
 
   @Test
   void followersThatServeReadsAreNotIdle() {
+    ClusterState state = twoGroupsOfThree();
+    assertNotSplit(readFrom(state, 3), "the other nodes are busy too");
+    assertThat(LoadRebalancePlan.of(readFrom(state, 1), 0).next().split()).isNotNull();
+  }
+
+  @Test
+  void followersOfASharedLeaderAreNotIdle() {
+    ClusterState state = ColocatedShards.of(twoGroupsOfThree()).getLast().withOneLeader();
+    ShardLoads hot = loads(state, TWO_TAGS);
+    var minutes = Collections.nCopies(RequestRates.MINUTES, new RequestRates.Minute(4_500, 0));
+    var reads = List.of(new RequestRates(minutes, OptionalLong.empty()));
+    var shards = new ArrayList<>(hot.shards());
+    List.of(1, 3, 5)
+        .forEach(at -> shards.set(at, ShardLoads.Shard.of(OptionalLong.of(GIB), reads)));
+
+    assertNotSplit(new ShardLoads(state, shards, hot.room(), true), "the other nodes are busy too");
+  }
+
+  /// Three nodes hold the even shards, and the others the odd ones. Each node leads one.
+  private static ClusterState twoGroupsOfThree() {
     var others =
         SIX.members().stream().map(Member::storeId).filter(at -> !SIX.isPlaced(0, at)).toList();
     List<List<String>> placement = new ArrayList<>();
@@ -85,9 +105,7 @@ class LoadRebalancePlanTest {
       Collections.rotate(stores, shard / 2);
       placement.add(stores);
     }
-    ClusterState state = SIX.withShards(placement, SIX.sharding());
-    assertNotSplit(readFrom(state, 3), "the other nodes are busy too");
-    assertThat(LoadRebalancePlan.of(readFrom(state, 1), 0).next().split()).isNotNull();
+    return SIX.withShards(placement, SIX.sharding());
   }
 
   /// So many replicas of shards 0 and 1 share 9,000 reads a second.

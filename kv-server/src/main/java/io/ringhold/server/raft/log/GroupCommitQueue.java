@@ -236,7 +236,7 @@ public final class GroupCommitQueue implements AutoCloseable {
         long nanos = untilNext();
         if (nanos > 0) {
           changed.awaitNanos(nanos);
-          endOverdue();
+          endPastDeadline();
           if (isBusy && delay.isOverdue(System.nanoTime() - proposedAtNanos)) {
             whileOverdue.run();
           }
@@ -281,7 +281,7 @@ public final class GroupCommitQueue implements AutoCloseable {
         : delay.remainingNanos(awaited, firstAwaitedAtNanos, arrivedAtNanos, now);
   }
 
-  private void endOverdue() {
+  private void endPastDeadline() {
     if (System.nanoTime() - polledAtNanos < POLL_NANOS) {
       return;
     }
@@ -294,10 +294,10 @@ public final class GroupCommitQueue implements AutoCloseable {
                     .formatted(shard)));
       }
     }
-    queue.removeIf(this::isOverdue);
+    queue.removeIf(this::refuseIfPastDeadline);
   }
 
-  private boolean isOverdue(Waiting waiting) {
+  private boolean refuseIfPastDeadline(Waiting waiting) {
     if (!waiting.deadline().isOver()) {
       return false;
     }
@@ -319,7 +319,7 @@ public final class GroupCommitQueue implements AutoCloseable {
     int bytes = 0;
     while (!queue.isEmpty() && fits(group, bytes, queue.getFirst())) {
       Waiting next = queue.removeFirst();
-      if (!isOverdue(next)) {
+      if (!refuseIfPastDeadline(next)) {
         dequeued(next);
         bytes += next.bytes();
         group.add(next);

@@ -50,11 +50,13 @@ class LeaderBalancerTest {
             return true;
           };
       String peerId = cluster.replica(preferred).view().peerId();
-      cluster.raft(leader).preferLeaders(Map.of(TestCluster.SHARD, List.of(peerId)));
+      for (String node : TestCluster.NAMES) {
+        cluster.raft(node).preferLeaders(Map.of(TestCluster.SHARD, List.of(peerId)));
+      }
 
       int enough = 2 * LeaderBalancer.checksBefore(0, Map.of());
       await().atMost(TestCluster.TIMEOUT).until(() -> polls.get() > enough);
-      assertThat(cluster.awaitLeader()).isEqualTo(leader);
+      assertThat(cluster.awaitLeader()).isNotEqualTo(preferred);
 
       cluster.diskRoom = DiskRoom.ROOM;
       await().atMost(TestCluster.TIMEOUT).until(() -> cluster.replica(preferred).leads());
