@@ -14,6 +14,7 @@ import io.ringhold.server.time.CoarseTimeouts;
 import io.ringhold.server.time.Deadline;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -53,7 +54,8 @@ public final class ReadBarrier {
     CompletableFuture<@Nullable Refusal> fresh = whenFresh(level, batch, deadline);
     // The end of this thread's BatchingScope would begin the round, but only after this wait.
     confirmation.beginRoundIfIdle();
-    return BlockingTask.await(fresh);
+    CompletableFuture<Optional<Refusal>> refusal = fresh.thenApply(Optional::ofNullable);
+    return BlockingTask.await(refusal).orElse(null);
   }
 
   /// Completes with null when the replica may serve the read, or else with the refusal. It does not
@@ -95,7 +97,7 @@ public final class ReadBarrier {
         .within(deadline, leaderIndex.ask())
         .handle((index, error) -> {
           if (error != null) {
-            return CompletableFuture.<@Nullable Refusal>completedFuture(unconfirmedByLeader());
+            return completedWith(unconfirmedByLeader());
           }
           newestReadPoint = new ReadPoint(index, beganAtNanos);
           // A follower that is behind refuses, and says who leads.
@@ -157,19 +159,26 @@ public final class ReadBarrier {
 
   private CompletableFuture<@Nullable Refusal> whenApplied(long index, Deadline deadline) {
     return view.problem() != null
-        ? completedFuture(view.unavailable())
-        : ifApplied(index, deadline, () -> completedFuture(notApplied(index)));
+        ? completedWith(view.unavailable())
+        : ifApplied(index, deadline, () -> completedWith(notApplied(index)));
   }
 
   /// Completes with null if the index is applied by the deadline, and else as `otherwise` does. A
   /// wait has a thread of its own, so a shard that is late holds up the reads of no other.
   private CompletableFuture<@Nullable Refusal> ifApplied(
       long index, Deadline deadline, ReadBatch.Check otherwise) {
-    return applied.get() >= index
-        ? completedFuture(null)
-        : BlockingTask.begin(
-            () -> applied.await(index, deadline) ? completedFuture(null) : otherwise.begin(),
-            wait -> Thread.startVirtualThread(() -> BatchingScope.of(wait)));
+    if (applied.get() >= index) {
+      return completedWith(null);
+    }
+    CompletableFuture<Boolean> wait =
+        BlockingTask.begin(
+            () -> completedFuture(applied.await(index, deadline)),
+            task -> Thread.startVirtualThread(() -> BatchingScope.of(task)));
+    return wait.thenCompose(isApplied -> isApplied ? completedWith(null) : otherwise.begin());
+  }
+
+  private static CompletableFuture<@Nullable Refusal> completedWith(@Nullable Refusal refusal) {
+    return CompletableFuture.<@Nullable Refusal>completedFuture(refusal);
   }
 
   private Refusal notApplied(long index) {
