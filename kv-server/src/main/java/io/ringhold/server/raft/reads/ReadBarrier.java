@@ -15,6 +15,7 @@ import io.ringhold.server.time.Deadline;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -95,15 +96,17 @@ public final class ReadBarrier {
     long beganAtNanos = System.nanoTime();
     return CoarseTimeouts.SYSTEM
         .within(deadline, leaderIndex.ask())
-        .handle((index, error) -> {
-          if (error != null) {
+        .thenApply(OptionalLong::of)
+        .exceptionally(_ -> OptionalLong.empty())
+        .thenCompose(answer -> {
+          if (answer.isEmpty()) {
             return completedWith(unconfirmedByLeader());
           }
+          long index = answer.getAsLong();
           newestReadPoint = new ReadPoint(index, beganAtNanos);
           // A follower that is behind refuses, and says who leads.
           return ifSoonApplied(index, deadline, () -> whenConfirmedAsLeader(deadline));
-        })
-        .thenCompose(fresh -> fresh);
+        });
   }
 
   private Refusal unconfirmedByLeader() {
