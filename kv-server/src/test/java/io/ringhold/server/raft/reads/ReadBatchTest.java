@@ -16,7 +16,8 @@ import org.junit.jupiter.api.Test;
 class ReadBatchTest {
   private static final Refusal DEPOSED = Refusal.of(Refusal.Reason.NO_LEADER, "deposed");
   private static final ReadBatch.Check PASSES = () -> completedFuture(null);
-  private static final ReadBatch.Check REFUSES = () -> completedFuture(DEPOSED);
+  private static final ReadBatch.Check REFUSES =
+      () -> CompletableFuture.<@Nullable Refusal>completedFuture(DEPOSED);
 
   private final ReadBatch batch = new ReadBatch();
   private final Deadline ample = Deadline.in(Duration.ofHours(1));
@@ -75,7 +76,10 @@ class ReadBatchTest {
   @Test
   void aFailedCheckProvesNothing() {
     var _ =
-        batch.once("a", ample, () -> CompletableFuture.failedFuture(new InterruptedException()));
+        batch.once(
+            "a",
+            ample,
+            () -> CompletableFuture.<@Nullable Refusal>failedFuture(new InterruptedException()));
 
     assertThat(batch.once("a", ample, PASSES)).isCompletedExceptionally();
   }
