@@ -51,7 +51,7 @@ final class BenchOptions {
       names = "--against",
       paramLabel = "DIR",
       description =
-          "Another checkout of Ringhold, measured beside this one and etcd, cell by cell. Can be repeated: the stores are named other, other2, and so on. LARGE measures it first in each scenario of the disk.")
+          "Another checkout of Ringhold, measured beside this one and etcd, cell by cell. Can be repeated: the stores are named other, other2, and so on. LARGE measures it first in each scenario of the disk. In SCALING its cluster of the same size is the control.")
   List<Path> others = new ArrayList<>();
 
   @Option(
@@ -221,8 +221,8 @@ final class BenchOptions {
     refuseIf(
         rounds < 1 || Collections.min(outstanding) < 1, "--rounds and --outstanding are 1 or more");
     refuseIf(
-        runs(Part.SCALING) && (parts().size() > 1 || !others.isEmpty()),
-        "scaling runs without other parts, and without --against");
+        runs(Part.SCALING) && (parts().size() > 1 || others.size() > 1),
+        "scaling runs without other parts, and with at most one --against");
     refuseIf(
         runs(Part.LARGE) && (parts().size() > 1 || others.size() > 1 || shards != null),
         "large runs without other parts and --shards, and with at most one --against");

@@ -6,6 +6,7 @@ import java.util.OptionalDouble;
 ///
 /// @param cpuMicros processor time of all its servers for one operation; empty where it is not
 ///   known
+/// @param busiestCpuMicros the part of `cpuMicros` that the busiest server used
 /// @param switches context switches of all its servers for one operation; empty if unknown
 /// @param errors requests that failed; they count in nothing else
 record Figures(
@@ -13,5 +14,6 @@ record Figures(
     double p50Micros,
     double p99Micros,
     OptionalDouble cpuMicros,
+    OptionalDouble busiestCpuMicros,
     OptionalDouble switches,
     long errors) {}

@@ -1,6 +1,7 @@
 package io.ringhold.bench;
 
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.Locale;
 import java.util.OptionalInt;
 import java.util.concurrent.Callable;
@@ -86,6 +87,7 @@ final class Main implements Callable<Integer> {
             options.records(),
             options.shards == null ? OptionalInt.empty() : OptionalInt.of(options.shards),
             options.serverFlags,
+            options.others.stream().findFirst().map(Path::toAbsolutePath),
             options.prime(),
             options.rounds,
             options.warmUp(),

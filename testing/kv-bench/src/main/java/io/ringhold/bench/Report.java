@@ -17,10 +17,10 @@ final class Report {
     var over = new StringBuilder(" ".repeat(15));
     var under = new StringBuilder("%-8s%7s".formatted("", "at once"));
     for (String store : stores) {
-      over.append("  | %-52s".formatted(store));
+      over.append("  | %-61s".formatted(store));
       under.append(
-          "  |%9s%10s%10s%10s%8s%6s"
-              .formatted("ops/s", "p50 ms", "p99 ms", "CPU µs/op", "csw/op", "err"));
+          "  |%9s%10s%10s%10s%9s%8s%6s"
+              .formatted("ops/s", "p50 ms", "p99 ms", "CPU µs/op", "busiest", "csw/op", "err"));
     }
     for (String store : stores.subList(1, stores.size())) {
       under.append("  |%11s".formatted("x " + store));
@@ -37,11 +37,12 @@ final class Report {
       line.append(
           String.format(
               Locale.ROOT,
-              "  |%,9.0f%10.2f%10.2f%10s%8s%6d",
+              "  |%,9.0f%10.2f%10.2f%10s%9s%8s%6d",
               figures.operationsPerSecond(),
               figures.p50Micros() / 1e3,
               figures.p99Micros() / 1e3,
               number("%,.0f", figures.cpuMicros(), "-"),
+              number("%,.0f", figures.busiestCpuMicros(), "-"),
               number("%.2f", figures.switches(), "-"),
               figures.errors()));
     }
@@ -93,7 +94,8 @@ final class Report {
         Locale.ROOT,
         "{\"store\":\"%s\",\"workload\":\"%s\",\"outstanding\":%d,\"operations_per_second\":%.1f,"
             + "\"p50_micros\":%.1f,\"p99_micros\":%.1f,\"server_cpu_micros_per_operation\":%s,"
-            + "\"server_context_switches_per_operation\":%s,\"errors\":%d,\"go_clients\":%d}",
+            + "\"server_context_switches_per_operation\":%s,\"errors\":%d,\"go_clients\":%d,"
+            + "\"busiest_server_cpu_micros_per_operation\":%s}",
         store,
         cell.workload(),
         cell.outstanding(),
@@ -103,6 +105,7 @@ final class Report {
         number("%.1f", figures.cpuMicros(), "null"),
         number("%.2f", figures.switches(), "null"),
         figures.errors(),
-        cell.goClients());
+        cell.goClients(),
+        number("%.1f", figures.busiestCpuMicros(), "null"));
   }
 }

@@ -88,7 +88,7 @@ record Rounds(
     System.err.println("bench: the compilers are still busy; the first cells may be too slow");
   }
 
-  /// Measures each workload and concurrency on all stores, and prints each row when it is known.
+  /// Measures each workload and concurrency on all stores, and prints the table.
   ///
   /// @param shape describes a record in the table's title
   void printTable(String shape, List<Cell> cells, boolean json)
@@ -104,8 +104,7 @@ record Rounds(
           measured.toNanos() / 1e9);
       System.out.println(Report.head(subjects.stream().map(Subject::name).toList()));
     }
-    for (Cell cell : cells) {
-      Measured result = run(cell);
+    for (Measured result : run(cells)) {
       System.out.println(json ? Report.json(result.row()) : Report.line(result.row()));
       result.ratios().forEach(ratio -> System.out.println(json ? ratio.json() : ratio.line()));
     }
@@ -113,14 +112,26 @@ record Rounds(
 
   record Measured(Report.Row row, List<PairedRatio> ratios) {}
 
-  Measured run(Cell cell) throws InterruptedException, ExecutionException {
-    Map<String, List<Figures>> runs = new LinkedHashMap<>();
+  /// Runs all cells in each round. Reads are quicker with few tables than with many, and only
+  /// writes change their number. So the rounds of one read in a row would all meet the same tables.
+  List<Measured> run(List<Cell> cells) throws InterruptedException, ExecutionException {
+    Map<Cell, Map<String, List<Figures>>> runs = new LinkedHashMap<>();
     for (int round = 0; round < rounds; round++) {
-      for (Subject subject : subjects) {
-        var figures = new Load(subject, cell, records).run(warmUp, measured);
-        runs.computeIfAbsent(subject.name(), _ -> new ArrayList<>()).add(figures);
+      System.err.printf("bench: round %d of %d%n", round + 1, rounds);
+      for (Cell cell : cells) {
+        var ofCell = runs.computeIfAbsent(cell, _ -> new LinkedHashMap<>());
+        // The stores take turns to be first, as that one runs beside what the last cell has left.
+        for (int i = 0; i < subjects.size(); i++) {
+          Subject subject = subjects.get((round + i) % subjects.size());
+          var figures = new Load(subject, cell, records).run(warmUp, measured);
+          ofCell.computeIfAbsent(subject.name(), _ -> new ArrayList<>()).add(figures);
+        }
       }
     }
+    return runs.entrySet().stream().map(cell -> summarize(cell.getKey(), cell.getValue())).toList();
+  }
+
+  private Measured summarize(Cell cell, Map<String, List<Figures>> runs) {
     Map<String, Figures> medians = new LinkedHashMap<>();
     runs.forEach((store, figures) -> medians.put(store, median(figures)));
     return new Measured(new Report.Row(cell, medians), ratios(cell, runs));
@@ -167,6 +178,7 @@ record Rounds(
         median.p50Micros(),
         median.p99Micros(),
         median.cpuMicros(),
+        median.busiestCpuMicros(),
         median.switches(),
         runs.stream().mapToLong(Figures::errors).sum());
   }

@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Consumer;
@@ -24,12 +25,14 @@ final class Scaling {
   /// The settings that the benchmark's general options give for the part `scaling`.
   ///
   /// @param shards the shard count of the measured clusters; the control has default settings
+  /// @param against another checkout, whose cluster of the same size replaces the control
   /// @param prime the longest warm-up of a cluster, for all clients and workloads together
   record Settings(
       List<Workload> workloads,
       Records records,
       OptionalInt shards,
       String serverFlags,
+      Optional<Path> against,
       Duration prime,
       int rounds,
       Duration warmUp,
@@ -87,17 +90,20 @@ final class Scaling {
 
   private void measureSize(int nodes, List<RingholdCluster> controls)
       throws IOException, InterruptedException, ExecutionException {
-    while (!options.withoutControl
-        && controls.size() < Math.round((double) nodes / RingholdCluster.NODES)) {
-      String name = "control-%d-of-%d".formatted(controls.size(), nodes);
-      controls.add(start(name, RingholdCluster.NODES, OptionalInt.empty()));
+    if (settings.against().orElse(null) instanceof Path other) {
+      controls.add(start("other-of-" + nodes, other, nodes, settings.shards()));
+    } else if (!options.withoutControl) {
+      while (controls.size() < Math.round((double) nodes / RingholdCluster.NODES)) {
+        String name = "control-%d-of-%d".formatted(controls.size(), nodes);
+        controls.add(start(name, home, RingholdCluster.NODES, OptionalInt.empty()));
+      }
+      if (nodes == RingholdCluster.NODES && settings.shards().isEmpty()) {
+        // Three nodes with default settings are their own control.
+        compare(controls.getFirst(), List.of());
+        return;
+      }
     }
-    if (nodes == RingholdCluster.NODES && settings.shards().isEmpty() && !controls.isEmpty()) {
-      // Three nodes with default settings are their own control.
-      compare(controls.getFirst(), List.of());
-      return;
-    }
-    RingholdCluster cluster = start("cluster-of-" + nodes, nodes, settings.shards());
+    RingholdCluster cluster = start("cluster-of-" + nodes, home, nodes, settings.shards());
     try {
       compare(cluster, List.copyOf(controls));
     } finally {
@@ -105,13 +111,13 @@ final class Scaling {
     }
   }
 
-  private RingholdCluster start(String name, int nodes, OptionalInt shards)
+  private RingholdCluster start(String name, Path checkout, int nodes, OptionalInt shards)
       throws IOException, InterruptedException, ExecutionException {
     int founders = options.isGrown(nodes) ? RingholdCluster.NODES : nodes;
     String flags = CpuTime.WithoutCompilers.JVM_FLAG + " " + settings.serverFlags();
     var cluster =
         new RingholdCluster(
-            name, home, new RingholdCluster.Setup(founders, nodes, shards, flags), servers);
+            name, checkout, new RingholdCluster.Setup(founders, nodes, shards, flags), servers);
     cluster.awaitWhole();
     // Up to 18 processes share the machine, and half of them have just started. So the first puts
     // can take longer than the default deadline.

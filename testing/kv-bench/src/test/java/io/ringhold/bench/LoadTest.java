@@ -15,6 +15,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 @Tag("slow")
 class LoadTest {
+  private static final OptionalDouble UNKNOWN = OptionalDouble.empty();
   private static final Duration SHORT = Duration.ofMillis(300);
 
   /// Remembers nothing but how many asked at once, and that keys and values had their size.
@@ -122,12 +123,11 @@ class LoadTest {
 
   @Test
   void failuresCountInWhicheverRunTheyHappen() {
-    var failing = new Figures(1, 1, 1, OptionalDouble.empty(), OptionalDouble.empty(), 7);
+    var failing = new Figures(1, 1, 1, UNKNOWN, UNKNOWN, UNKNOWN, 7);
     assertThat(Rounds.median(List.of(at(30), failing, at(20))).errors()).isEqualTo(7);
   }
 
   private static Figures at(double operationsPerSecond) {
-    return new Figures(
-        operationsPerSecond, 1, 1, OptionalDouble.empty(), OptionalDouble.empty(), 0);
+    return new Figures(operationsPerSecond, 1, 1, UNKNOWN, UNKNOWN, UNKNOWN, 0);
   }
 }

@@ -31,7 +31,7 @@ class PairedRatioTest {
   private static List<Figures> runs(int rounds, IntToDoubleFunction rate) {
     var unknown = OptionalDouble.empty();
     return IntStream.rangeClosed(1, rounds)
-        .mapToObj(i -> new Figures(rate.applyAsDouble(i), 1, 1, unknown, unknown, 0))
+        .mapToObj(i -> new Figures(rate.applyAsDouble(i), 1, 1, unknown, unknown, unknown, 0))
         .toList();
   }
 }
