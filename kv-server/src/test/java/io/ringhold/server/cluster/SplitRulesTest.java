@@ -57,7 +57,7 @@ class SplitRulesTest {
   @Test
   void everyNodeHoldsDataAfterARebalanceWhateverTheZonesAre() {
     var random = new Random(64);
-    for (int run = 0; run < 200; run++) {
+    for (int run = 0; run < 1_000; run++) {
       int nodes = random.nextInt(4, 14);
       int zones = random.nextInt(1, 6);
       List<Member> members =

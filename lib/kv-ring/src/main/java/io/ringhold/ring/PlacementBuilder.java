@@ -15,6 +15,9 @@ import java.util.stream.IntStream;
 /// first node on its shard's walk around the ring that has room. No zone ever holds more replicas
 /// of a shard than it must. Nodes and zones are numbered, and each node has a set of its shards, so
 /// that planning stays fast with a thousand nodes.
+///
+/// When an existing placement changes, a replica prefers nodes that already share shards with its
+/// other replicas. So the shards come to lie on few distinct sets of nodes, without more moves.
 final class PlacementBuilder {
   private final List<Node> nodes;
   private final int[] zones;
@@ -26,6 +29,13 @@ final class PlacementBuilder {
   private final BitSet[] held; // by node: its shards
   private final BitSet[] full; // by node: zones known to have no room for any shard of it
   private final int[] loads;
+
+  /// The number of shards that each pair of nodes shares.
+  private final int[][] shared;
+
+  /// Whether no replica is kept. The founders of a cluster each compute its placement, also at a
+  /// restart, so all releases must get the same result for it.
+  private boolean isNewCluster = true;
 
   PlacementBuilder(List<Node> unsorted, int shards, int replication) {
     this.nodes = unsorted.stream().sorted(Comparator.comparing(Node::name)).toList();
@@ -41,6 +51,7 @@ final class PlacementBuilder {
     held = bitSets(nodes.size());
     full = bitSets(nodes.size());
     loads = new int[nodes.size()];
+    shared = new int[nodes.size()][nodes.size()];
     for (int shard = 0; shard < shards; shard++) {
       replicas.add(new ArrayList<>(replication));
     }
@@ -68,6 +79,7 @@ final class PlacementBuilder {
             && !held[node].get(shard)
             && hasRoom(shard, zones[node])) {
           add(shard, node);
+          isNewCluster = false;
         }
       }
     }
@@ -84,34 +96,68 @@ final class PlacementBuilder {
     }
   }
 
-  // Picks the first node below the rounded down average, so that little is left to even out. If
-  // there is none, it picks the least loaded node.
+  // Picks a node below the rounded down average, so that little is left to even out: the first one
+  // with the highest affinity. If there is none, it picks the least loaded node.
   private int firstWithRoom(int shard, int average) {
+    int best = -1;
     int least = -1;
     for (char node : walk(shard)) {
       if (!held[node].get(shard) && hasRoom(shard, zones[node])) {
-        if (loads[node] < average) {
-          return node;
+        if (loads[node] < average
+            && (best < 0 || affinity(shard, node, -1) > affinity(shard, best, -1))) {
+          best = node;
         }
         if (least < 0 || loads[node] < loads[least]) {
           least = node;
         }
       }
     }
-    return least;
+    return best >= 0 ? best : least;
+  }
+
+  /// Returns how many shards `node` shares with each of this shard's nodes but `leaving`, in sum.
+  private int affinity(int shard, int node, int leaving) {
+    int sum = 0;
+    for (int other : replicas.get(shard)) {
+      sum += isNewCluster || other == leaving ? 0 : shared[node][other];
+    }
+    return sum;
   }
 
   /// Moves replicas from nodes with many to nodes with few until no move makes the counts more
   /// equal. Each move lowers the sum of the squared counts, so the loop ends.
   void level() {
     var byLoad = new ArrayList<>(IntStream.range(0, nodes.size()).boxed().toList());
+    boolean hasMoved;
     do {
-      // The list is nearly sorted already, so this costs about one comparison per node.
-      byLoad.sort(Comparator.<Integer>comparingInt(node -> loads[node]).thenComparing(n -> n));
-    } while (moveOne(byLoad));
+      hasMoved = moveOne(byLoad) || (!isNewCluster && moveTwoForEmptyNode(byLoad));
+    } while (hasMoved);
+  }
+
+  /// Gives a node its first replica where the zones forbid every move from a node with several. A
+  /// node with one replica gives that away, and takes one of theirs instead.
+  private boolean moveTwoForEmptyNode(List<Integer> byLoad) {
+    if (loads[byLoad.get(byLoad.size() - 1)] < 2) {
+      return false;
+    }
+    for (int to = 0; to < loads.length; to++) {
+      for (int via = 0; via < loads.length && loads[to] == 0; via++) {
+        int shard = loads[via] == 1 && zones[via] != zones[to] ? movable(via, to) : -1;
+        if (shard >= 0) {
+          move(shard, via, to);
+          if (moveOne(byLoad)) {
+            return true;
+          }
+          move(shard, to, via);
+        }
+      }
+    }
+    return false;
   }
 
   private boolean moveOne(List<Integer> byLoad) {
+    // The list is nearly sorted already, so this costs about one comparison per node.
+    byLoad.sort(Comparator.<Integer>comparingInt(node -> loads[node]).thenComparing(n -> n));
     for (int i = byLoad.size() - 1; i >= 0; i--) {
       int from = byLoad.get(i);
       for (int to : byLoad) {
@@ -128,16 +174,20 @@ final class PlacementBuilder {
     return false;
   }
 
-  // Returns the movable shard on whose walk the new node comes earliest, or -1.
+  // Returns the movable shard that gains the most affinity, or -1. Among equals, it is the one on
+  // whose walk the new node comes earliest.
   private int movable(int from, int to) {
     BitSet loose = held[from];
     int best = -1;
+    int bestGain = Integer.MIN_VALUE;
     int bestRank = Integer.MAX_VALUE;
     for (int shard = loose.nextSetBit(0); shard >= 0; shard = loose.nextSetBit(shard + 1)) {
       if (!held[to].get(shard) && (zones[from] == zones[to] || hasRoom(shard, zones[to]))) {
-        int rank = rank(shard, to, bestRank);
-        if (rank < bestRank) {
+        int gain = affinity(shard, to, from) - affinity(shard, from, from);
+        int rank = rank(shard, to, gain > bestGain ? Integer.MAX_VALUE : bestRank);
+        if (gain > bestGain || (gain == bestGain && rank < bestRank)) {
           best = shard;
+          bestGain = gain;
           bestRank = rank;
         }
       }
@@ -189,15 +239,27 @@ final class PlacementBuilder {
   }
 
   private void add(int shard, int node) {
+    countShared(shard, node, 1);
     replicas.get(shard).add(node);
     held[node].set(shard);
     loads[node]++;
   }
 
+  private void countShared(int shard, int node, int change) {
+    for (int other : replicas.get(shard)) {
+      if (other != node) {
+        shared[node][other] += change;
+        shared[other][node] += change;
+      }
+    }
+  }
+
   private void move(int shard, int from, int to) {
     var nodesOfShard = replicas.get(shard);
     nodesOfShard.forEach(node -> full[node].clear());
+    countShared(shard, from, -1);
     nodesOfShard.set(nodesOfShard.indexOf(from), to);
+    countShared(shard, to, 1);
     full[to].clear();
     loads[from]--;
     loads[to]++;

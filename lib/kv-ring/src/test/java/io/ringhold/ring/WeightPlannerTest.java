@@ -86,7 +86,10 @@ class WeightPlannerTest {
                       skewed(random, 16 * GIB), skewed(random, 18_000), skewed(random, 4_000)))
               .limit(shards)
               .toList();
-      var now = PlacementPlanner.plan(nodes, shards, 1 + random.nextInt(4)).replicas();
+      int replication = 1 + random.nextInt(4);
+      // A rebalance evens out the counts before it looks at the weights.
+      var first = PlacementPlanner.plan(nodes, shards, replication);
+      var now = PlacementPlanner.replan(first, nodes, replication).replicas();
       Set<List<List<String>>> seen = new HashSet<>(Set.of(now));
       for (int quiet = 0; quiet < 4; quiet++) {
         var measured = weights.stream().map(weight -> wavering(weight, random)).toList();
