@@ -4,10 +4,13 @@ import java.lang.System.Logger;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// A scope in which one thread handles a burst of requests or responses, such as those of a log
@@ -18,6 +21,7 @@ public final class BatchingScope {
 
   private final List<Runnable> atEnd = new ArrayList<>();
   private final Map<Object, List<Runnable>> handedOver = new HashMap<>();
+  private final Map<Consumer<?>, Set<?>> collected = new HashMap<>();
 
   /// The tasks still to run on this thread; null unless an [#executor] has started the thread.
   private @Nullable Queue<Runnable> queued;
@@ -65,6 +69,7 @@ public final class BatchingScope {
       scope.handedOver.clear();
       left.addAll(scope.atEnd);
       scope.atEnd.clear();
+      scope.collected.clear();
       if (!left.isEmpty()) {
         start(List.copyOf(left));
         left.clear();
@@ -97,5 +102,29 @@ public final class BatchingScope {
   /// @return false if the thread is in no scope; the task is not run then
   public static boolean afterwards(Runnable task) {
     return CURRENT.isBound() && CURRENT.get().atEnd.add(task);
+  }
+
+  /// Runs the task once when this thread's current scope ends, with all items that were given for
+  /// it in that scope.
+  ///
+  /// @return false if the thread is in no scope; the task is not run then
+  @SuppressWarnings("unchecked") // Each set was created for the task that is its key.
+  public static <T> boolean afterwards(Consumer<Set<T>> task, T item) {
+    if (!CURRENT.isBound()) {
+      return false;
+    }
+    Set<?> items =
+        CURRENT
+            .get()
+            .collected
+            .computeIfAbsent(
+                task,
+                _ -> {
+                  Set<T> all = new LinkedHashSet<>();
+                  afterwards(() -> task.accept(all));
+                  return all;
+                });
+    ((Set<T>) items).add(item);
+    return true;
   }
 }

@@ -4,7 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringhold.server.protocols.NodeLog;
 import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -40,6 +43,18 @@ class BatchingScopeTest {
     }
     assertThat(log.lines()).anyMatch(line -> line.contains("call is closed"));
     assertThat(events).containsExactly("sent");
+  }
+
+  @Test
+  void aTaskRunsOnceForAllItemsOfItsScope() {
+    List<Set<String>> runs = new ArrayList<>();
+    Consumer<Set<String>> task = runs::add;
+    BatchingScope.of(() -> {
+      List.of("a", "b", "a").forEach(item -> BatchingScope.afterwards(task, item));
+      assertThat(runs).isEmpty();
+    });
+    assertThat(BatchingScope.afterwards(task, "outside")).isFalse();
+    assertThat(runs).containsExactly(Set.of("a", "b"));
   }
 
   @Test

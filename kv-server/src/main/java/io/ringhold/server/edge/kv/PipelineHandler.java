@@ -37,8 +37,9 @@ final class PipelineHandler implements StreamObserver<PipelineRequest> {
   private int accepted;
   private boolean takesRequests = true;
 
-  /// A request's number within its call, its arrival time, and the batch in which it began.
-  private record Origin(int number, long receivedAtNanos, Batch batch) {}
+  /// A request's number within its call, its arrival time, the batch in which it began, and the
+  /// delay that the responses of its message share.
+  private record Origin(int number, long receivedAtNanos, Batch batch, ResponseDelay delay) {}
 
   PipelineHandler(
       KvGrpc.AsyncService service,
@@ -91,10 +92,14 @@ final class PipelineHandler implements StreamObserver<PipelineRequest> {
     }
     accepted = all;
     responder.expect(request.getRequestsCount(), !onlyWrites);
+    // Fewer response messages only save processor time, so they are not worth a wait otherwise.
+    int awaited = onlyWrites && batcher.isBusy() ? request.getRequestsCount() : 0;
+    var delay = new ResponseDelay(awaited, now, batcher.timer());
     // The batch may begin during the call of another client.
     Context call = Context.current();
     return Optional.of(batch ->
-        CallRunner.together(call, batch.readBatch(), () -> begin(request, first, now, batch)));
+        CallRunner.together(
+            call, batch.readBatch(), () -> begin(request, first, now, batch, delay)));
   }
 
   @Override
@@ -113,10 +118,11 @@ final class PipelineHandler implements StreamObserver<PipelineRequest> {
     }
   }
 
-  private void begin(PipelineRequest request, int first, long receivedAtNanos, Batch batch) {
+  private void begin(
+      PipelineRequest request, int first, long receivedAtNanos, Batch batch, ResponseDelay delay) {
     for (int i = 0; i < request.getRequestsCount(); i++) {
       PipelineRequest.One one = request.getRequests(i);
-      var origin = new Origin(first + i, receivedAtNanos, batch);
+      var origin = new Origin(first + i, receivedAtNanos, batch, delay);
       memory.part(() -> {
         try {
           memory.requireRoom();
@@ -199,7 +205,7 @@ final class PipelineHandler implements StreamObserver<PipelineRequest> {
     private void finish(@Nullable Throwable error) {
       metrics.ended(verb, summary, error, origin.receivedAtNanos());
       origin.batch().answered();
-      responder.add(answer.build(), memory);
+      responder.add(answer.build(), memory, origin.delay());
     }
   }
 }

@@ -65,13 +65,22 @@ final class PipelineResponder {
     settle();
   }
 
-  void add(PipelineResponse.One answer, CallMemory ofRequest) {
+  /// @param delay decides whether the response waits for the others of its request message
+  void add(PipelineResponse.One answer, CallMemory ofRequest, ResponseDelay delay) {
     synchronized (this) {
       ready.add(new Ready(answer, ofRequest));
     }
+    delay.noteReady();
     // Until its burst ends, this thread may wait for a disk. So others may send the answer before.
-    if (!BatchingScope.afterwards(() -> flush(!hasValues || Thread.currentThread().isVirtual()))) {
-      flush(false);
+    if (!BatchingScope.afterwards(
+        () -> flushUnlessHeld(delay, !hasValues || Thread.currentThread().isVirtual()))) {
+      flushUnlessHeld(delay, false);
+    }
+  }
+
+  private void flushUnlessHeld(ResponseDelay delay, boolean onThisThread) {
+    if (!delay.holds(System.nanoTime(), () -> flush(!hasValues))) {
+      flush(onThisThread);
     }
   }
 

@@ -99,6 +99,10 @@ public final class MessageBatcher {
     this.timer = timer;
   }
 
+  public Timer timer() {
+    return timer;
+  }
+
   /// Adds a queueing delay to the moving average that sets the batching delay. Not thread-safe.
   public void measured(Duration wait) {
     meanWaitNanos += (Math.min(wait.toNanos(), WAIT_NANOS_MAX) - meanWaitNanos) / SMOOTHING;

@@ -1,5 +1,6 @@
 package io.ringhold.server.raft.log;
 
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /// Decides how long group commit waits for more commands before it proposes the next log entry.
@@ -22,6 +23,9 @@ final class BatchDelay {
   private static final int SMOOTHING = 8;
 
   private static final double USUAL_SHARE_AWAITED = 0.75;
+
+  /// How many commands a shard has for its next entry, and how many it expects.
+  record Progress(int commands, int expected) {}
 
   private long commitNanos;
   private long appliedAtNanos;
@@ -46,9 +50,28 @@ final class BatchDelay {
     return meanStepShare > 0.5;
   }
 
-  /// Whether an entry that has been in flight for this long takes much longer than the recent ones.
-  boolean isOverdue(long inFlightNanos) {
-    return inFlightNanos > 2 * commitNanos;
+  /// Returns the time until an entry in flight has taken much longer than the recent ones. It is
+  /// negative if the entry is overdue already.
+  long nanosUntilOverdue(long inFlightNanos) {
+    return 2 * commitNanos - inFlightNanos;
+  }
+
+  Progress progress(int commands) {
+    return new Progress(commands, expected);
+  }
+
+  /// Whether a burst of commands for several shards has brought most of what they expect together.
+  /// A client's next key may belong to any shard, so some shards then have fewer commands than they
+  /// expect, and would wait in vain.
+  static boolean isBurstComplete(List<Progress> shards) {
+    return shards.size() > 1
+        && shards.stream().mapToInt(Progress::commands).sum()
+            >= USUAL_SHARE_AWAITED * shards.stream().mapToInt(Progress::expected).sum();
+  }
+
+  /// Ends the wait of the next entry.
+  void expectNoMore() {
+    expected = 0;
   }
 
   boolean isFull(int commands) {

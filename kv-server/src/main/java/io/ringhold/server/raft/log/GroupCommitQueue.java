@@ -15,10 +15,12 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntToLongFunction;
 import org.jspecify.annotations.Nullable;
@@ -43,6 +45,8 @@ public final class GroupCommitQueue implements AutoCloseable {
 
   /// How long a finished transaction's clean-up command waits to share a log entry with others.
   private static final long CLEAN_UP_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+  private static final Consumer<Set<GroupCommitQueue>> WAKE_AFTER_BURST = GroupCommitQueue::wakeAll;
 
   public interface Proposer {
     /// Returns an outcome for each command. If the proposal fails, all get the same outcome.
@@ -181,7 +185,7 @@ public final class GroupCommitQueue implements AutoCloseable {
       arrivedAtNanos = waiting.sinceNanos();
       boolean mayBeDue = !isBusy && (awaited <= 1 || isRenewal || delay.isFull(awaited));
       // The wake-up waits for the end of a burst, or its first write would get its own entry.
-      if (mayBeDue && !BatchingScope.afterwards(this::wake)) {
+      if (mayBeDue && !BatchingScope.afterwards(WAKE_AFTER_BURST, this)) {
         changed.signal();
       }
       return null;
@@ -190,10 +194,29 @@ public final class GroupCommitQueue implements AutoCloseable {
     }
   }
 
-  private void wake() {
+  /// Wakes the queues that one burst has given commands.
+  private static void wakeAll(Set<GroupCommitQueue> queues) {
+    boolean isComplete =
+        BatchDelay.isBurstComplete(queues.stream().map(GroupCommitQueue::progress).toList());
+    queues.forEach(queue -> queue.wake(isComplete));
+  }
+
+  private BatchDelay.Progress progress() {
+    lock.lock();
+    try {
+      return delay.progress(awaited);
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private void wake(boolean isBurstComplete) {
     lock.lock();
     try {
       if (!isBusy) {
+        if (isBurstComplete) {
+          delay.expectNoMore();
+        }
         changed.signal();
       }
     } finally {
@@ -237,7 +260,7 @@ public final class GroupCommitQueue implements AutoCloseable {
         if (nanos > 0) {
           changed.awaitNanos(nanos);
           endPastDeadline();
-          if (isBusy && delay.isOverdue(System.nanoTime() - proposedAtNanos)) {
+          if (isBusy && nanosUntilOverdue() < 0) {
             whileOverdue.run();
           }
         } else {
@@ -260,7 +283,8 @@ public final class GroupCommitQueue implements AutoCloseable {
   /// Returns how many nanoseconds to wait before the next entry, or 0 when it is due.
   private long untilNext() {
     if (isBusy) {
-      return POLL_NANOS;
+      // On a busy node a commit takes longer than a poll, and each poll costs a thread switch.
+      return Math.max(POLL_NANOS, nanosUntilOverdue());
     }
     if (queue.isEmpty()) {
       return Long.MAX_VALUE;
@@ -279,6 +303,10 @@ public final class GroupCommitQueue implements AutoCloseable {
     return pausedUntilNanos - now > 0
         ? Math.min(POLL_NANOS, pausedUntilNanos - now)
         : delay.remainingNanos(awaited, firstAwaitedAtNanos, arrivedAtNanos, now);
+  }
+
+  private long nanosUntilOverdue() {
+    return delay.nanosUntilOverdue(System.nanoTime() - proposedAtNanos);
   }
 
   private void endPastDeadline() {

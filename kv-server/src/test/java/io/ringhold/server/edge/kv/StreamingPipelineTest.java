@@ -29,6 +29,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Collections;
+import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -123,11 +124,40 @@ class StreamingPipelineTest {
     Begun held = begun.take();
     assertThat(held.caller().call().deadline().remainingNanos())
         .isGreaterThan(TimeUnit.MINUTES.toNanos(30));
-    assertThat(numberOfAnswerTo(held)).isEqualTo(2);
-    first.answer();
-    assertThat(call.read().getBusy()).isTrue();
-    second.answer();
+    held.answer();
     begun.take().answer();
+    assertThat(numbers(call.read())).containsExactlyInAnyOrder(2, 3);
+    first.answer();
+    second.answer();
+    assertThat(call.read().getBusy()).isTrue();
+  }
+
+  @Test
+  void aBusyNodeAnswersTheWritesOfAMessageTogether() throws Exception {
+    batcher.measured(Duration.ofSeconds(1));
+    call.write(puts(2, 0));
+    begun.take().answer();
+    assertThat(timers.poll(1, TimeUnit.MINUTES)).isNotNull();
+    begun.take().answer();
+    assertThat(numbers(call.read())).containsExactly(0, 1);
+  }
+
+  @Test
+  void aLateWriteHoldsUpTheOthersOnlyUntilTheTimerEnds() throws Exception {
+    batcher.measured(Duration.ofSeconds(1));
+    call.write(puts(2, 0));
+    begun.take().answer();
+    timers.take().run();
+    assertThat(numbers(call.read())).containsExactly(0);
+    assertThat(numberOfAnswerTo(begun.take())).isEqualTo(1);
+  }
+
+  @Test
+  void anIdleNodeAnswersEachWriteAtOnce() throws Exception {
+    call.write(puts(2, 0));
+    assertThat(numberOfAnswerTo(begun.take())).isZero();
+    assertThat(numberOfAnswerTo(begun.take())).isEqualTo(1);
+    assertThat(timers).isEmpty();
   }
 
   @Test
@@ -162,6 +192,10 @@ class StreamingPipelineTest {
   private int numberOfAnswerTo(Begun put) throws Exception {
     put.answer();
     return call.read().getResponses(0).getRequest();
+  }
+
+  private static List<Integer> numbers(PipelineResponse message) {
+    return message.getResponsesList().stream().map(PipelineResponse.One::getRequest).toList();
   }
 
   private String reasonOfEnd() {

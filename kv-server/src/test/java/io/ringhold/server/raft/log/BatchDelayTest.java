@@ -2,6 +2,8 @@ package io.ringhold.server.raft.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringhold.server.raft.log.BatchDelay.Progress;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class BatchDelayTest {
@@ -56,8 +58,26 @@ class BatchDelayTest {
   @Test
   void anEntryIsOverdueAfterTwiceTheTimeOfRecentCommits() {
     commit(50, 20, 8 * MS);
-    assertThat(delay.isOverdue(15 * MS)).isFalse();
-    assertThat(delay.isOverdue(17 * MS)).isTrue();
+    assertThat(delay.nanosUntilOverdue(15 * MS)).isPositive();
+    assertThat(delay.nanosUntilOverdue(17 * MS)).isNegative();
+  }
+
+  @Test
+  void aBurstForSeveralShardsIsCompleteWithMostOfWhatTheyExpectTogether() {
+    assertThat(BatchDelay.isBurstComplete(List.of(new Progress(1, 6), new Progress(8, 6))))
+        .isTrue();
+    assertThat(BatchDelay.isBurstComplete(List.of(new Progress(1, 6), new Progress(7, 6))))
+        .isFalse();
+    assertThat(BatchDelay.isBurstComplete(List.of(new Progress(11, 12)))).isFalse();
+  }
+
+  @Test
+  void aCompleteBurstEndsTheWaitOfOneEntry() {
+    commit(50, 20, MS);
+    delay.expectNoMore();
+    assertThat(delay.remainingNanos(5, now, now, now)).isZero();
+    commit(1, 20, MS);
+    assertThat(delay.remainingNanos(5, now, now, now)).isPositive();
   }
 
   private void commit(int entries, int commands, long nanos) {
