@@ -72,6 +72,9 @@ final class Main implements Callable<Integer> {
         try (var subjects = new Subjects(options, servers)) {
           subjects.start();
           new Comparison(options, servers, subjects, this::print).run();
+        } catch (IOException | ExecutionException | RuntimeException e) {
+          System.err.println("bench: the logs of the nodes are in " + servers.saveLogs());
+          throw e;
         }
       }
     }

@@ -33,6 +33,17 @@ final class Servers implements AutoCloseable {
     return directory;
   }
 
+  /// Copies the nodes' logs to a directory that [#close] does not delete, and returns it.
+  Path saveLogs() throws IOException {
+    Path saved = directory.resolveSibling(directory.getFileName() + "-logs");
+    try (var clusters = Files.list(directory)) {
+      for (Path cluster : clusters.toList()) {
+        ClusterFiles.copyLogs(cluster, saved);
+      }
+    }
+    return saved;
+  }
+
   void add(ProcessHandle process) {
     processes.add(process);
   }
