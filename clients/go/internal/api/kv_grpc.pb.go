@@ -99,8 +99,9 @@ type KvClient interface {
 	Count(ctx context.Context, in *CountRequest, opts ...grpc.CallOption) (*RangeStep, error)
 	// Deletes the first keys of a range, up to 1,000. It has no identity: a retry deletes the keys that are first by then.
 	DeleteRange(ctx context.Context, in *DeleteRangeRequest, opts ...grpc.CallOption) (*RangeStep, error)
-	// Carries out several small requests as if each had come in a call of its own, and answers each as soon as it is done. They are no
+	// Carries out several small requests as if each had come in a call of its own, and answers each when it is done. They are no
 	// batch: some may fail, and nothing keeps their order. A client with many small requests at once saves most of what its calls cost.
+	// A busy node may hold the answer to a write for up to 20 ms, to send it together with others.
 	Pipeline(ctx context.Context, in *PipelineRequest, opts ...grpc.CallOption) (grpc.ServerStreamingClient[PipelineResponse], error)
 	// Like Pipeline, but the requests may come in several messages, which cost less than calls. The requests are numbered across all
 	// messages, and share the deadline and the limits of the call. The login is checked again for each message.
@@ -418,8 +419,9 @@ type KvServer interface {
 	Count(context.Context, *CountRequest) (*RangeStep, error)
 	// Deletes the first keys of a range, up to 1,000. It has no identity: a retry deletes the keys that are first by then.
 	DeleteRange(context.Context, *DeleteRangeRequest) (*RangeStep, error)
-	// Carries out several small requests as if each had come in a call of its own, and answers each as soon as it is done. They are no
+	// Carries out several small requests as if each had come in a call of its own, and answers each when it is done. They are no
 	// batch: some may fail, and nothing keeps their order. A client with many small requests at once saves most of what its calls cost.
+	// A busy node may hold the answer to a write for up to 20 ms, to send it together with others.
 	Pipeline(*PipelineRequest, grpc.ServerStreamingServer[PipelineResponse]) error
 	// Like Pipeline, but the requests may come in several messages, which cost less than calls. The requests are numbered across all
 	// messages, and share the deadline and the limits of the call. The login is checked again for each message.

@@ -92,9 +92,8 @@ final class PipelineHandler implements StreamObserver<PipelineRequest> {
     }
     accepted = all;
     responder.expect(request.getRequestsCount(), !onlyWrites);
-    // Fewer response messages only save processor time, so they are not worth a wait otherwise.
-    int awaited = onlyWrites && batcher.isBusy() ? request.getRequestsCount() : 0;
-    var delay = new ResponseDelay(awaited, now, batcher.timer());
+    int awaited = onlyWrites && batcher.holdsResponses() ? request.getRequestsCount() : 0;
+    var delay = new ResponseDelay(awaited, now, CallRunner.deadline(), batcher.timer());
     // The batch may begin during the call of another client.
     Context call = Context.current();
     return Optional.of(batch ->

@@ -1,6 +1,7 @@
 package io.ringhold.server.edge.kv;
 
 import io.ringhold.server.edge.load.MessageBatcher.Timer;
+import io.ringhold.server.time.Deadline;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
@@ -10,15 +11,20 @@ import org.jspecify.annotations.Nullable;
 /// node and the client processor time. The wait is limited, so a shard that is late, or a write
 /// that waits for a lock, is answered separately (ADR 52).
 final class ResponseDelay {
-  static final Duration DELAY_MAX = Duration.ofMillis(20);
+  private static final Duration DELAY_MAX = Duration.ofMillis(20);
+
+  /// Nothing is held this close to the call's deadline, after which a client learns no outcome.
+  private static final Duration URGENT_WITHIN = Duration.ofMillis(200);
 
   private final Timer timer;
+  private final long urgentFromNanos;
   private final long receivedAtNanos;
   private int unready;
   private @Nullable Runnable cancelTimer;
 
   /// @param requests the number of responses to wait for. With 0, no response is held
-  ResponseDelay(int requests, long receivedAtNanos, Timer timer) {
+  ResponseDelay(int requests, long receivedAtNanos, Deadline deadline, Timer timer) {
+    this.urgentFromNanos = deadline.atNanos() - URGENT_WITHIN.toNanos();
     this.unready = requests;
     this.receivedAtNanos = receivedAtNanos;
     this.timer = timer;
@@ -32,7 +38,7 @@ final class ResponseDelay {
   /// Returns whether the ready responses should wait for the others. If so, `send` runs when they
   /// have waited for as long as the message has taken until now, or for [#DELAY_MAX].
   synchronized boolean holds(long nowNanos, Runnable send) {
-    if (unready <= 0) {
+    if (unready <= 0 || nowNanos - urgentFromNanos >= 0) {
       if (cancelTimer != null) {
         cancelTimer.run();
         cancelTimer = null;

@@ -89,6 +89,7 @@ public final class MessageBatcher {
   private final AtomicInteger unanswered = new AtomicInteger();
 
   private volatile Duration delay = Duration.ZERO;
+  private volatile int ledShards;
   private long meanWaitNanos;
   private Batch previous = new Batch(unanswered);
   private Batch held = new Batch(unanswered);
@@ -112,6 +113,17 @@ public final class MessageBatcher {
 
   public boolean isBusy() {
     return delay.isPositive();
+  }
+
+  /// Notes how many shards this node leads.
+  public void leads(int shards) {
+    ledShards = shards;
+  }
+
+  /// Whether the responses to a message of writes should wait for each other. That only saves
+  /// processor time. With one shard it saves none, and keeps clients from joining the next entry.
+  public boolean holdsResponses() {
+    return isBusy() && ledShards > 1;
   }
 
   /// Runs `begin` for a client's message: at once, or on a busy node later in a batch with others.

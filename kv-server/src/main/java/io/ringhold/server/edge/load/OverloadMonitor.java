@@ -11,6 +11,7 @@ import io.quarkus.grpc.runtime.config.GrpcServerConfiguration;
 import io.quarkus.runtime.ShutdownEvent;
 import io.ringhold.api.v1.KvGrpc;
 import io.ringhold.server.node.NodeHolder;
+import io.ringhold.server.node.ServingNode;
 import io.vertx.core.Vertx;
 import io.vertx.grpc.VertxServerBuilder;
 import jakarta.enterprise.event.Observes;
@@ -116,9 +117,12 @@ public class OverloadMonitor implements ServerBuilderCustomizer<VertxServerBuild
             .max(Comparator.naturalOrder())
             .orElse(Duration.ZERO);
     nodes.clientsWait(wait);
-    if (nodes.servingOrNull() != null) {
+    if (nodes.servingOrNull() instanceof ServingNode node) {
       limiter.measured(wait);
       batcher.measured(wait);
+      if (batcher.isBusy()) {
+        batcher.leads(node.ledShards().size());
+      }
     } else {
       limiter.measuredWhileStarting(wait);
     }

@@ -2,6 +2,7 @@ package io.ringhold.server.edge.kv;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringhold.server.time.Deadline;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,6 +20,7 @@ class ResponseDelayTest {
       new ResponseDelay(
           3,
           0,
+          new Deadline(3_000 * MS),
           (time, task) -> {
             var timer = new Pending(time, task);
             timers.add(timer);
@@ -49,6 +51,13 @@ class ResponseDelayTest {
     assertThat(holdsNextAt(5)).isTrue();
     timers.removeFirst().task().run();
     assertThat(sends).isEqualTo(2);
+  }
+
+  @Test
+  void nothingIsHeldShortlyBeforeTheDeadline() {
+    assertThat(holdsNextAt(2_799)).isTrue();
+    assertThat(holdsNextAt(2_800)).isFalse();
+    assertThat(timers).isEmpty();
   }
 
   private boolean holdsNextAt(long ms) {

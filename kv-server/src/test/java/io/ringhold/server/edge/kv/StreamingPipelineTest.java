@@ -37,6 +37,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// Sends several messages in one call to a service whose puts end when the test says so.
 class StreamingPipelineTest {
@@ -115,6 +117,7 @@ class StreamingPipelineTest {
 
   @Test
   void aHeldMessageKeepsTheContextOfItsCall() throws Exception {
+    batcher.leads(2);
     batcher.measured(Duration.ofSeconds(1));
     call.write(puts(2, 0));
     Begun first = begun.take();
@@ -134,6 +137,7 @@ class StreamingPipelineTest {
 
   @Test
   void aBusyNodeAnswersTheWritesOfAMessageTogether() throws Exception {
+    batcher.leads(2);
     batcher.measured(Duration.ofSeconds(1));
     call.write(puts(2, 0));
     begun.take().answer();
@@ -144,6 +148,7 @@ class StreamingPipelineTest {
 
   @Test
   void aLateWriteHoldsUpTheOthersOnlyUntilTheTimerEnds() throws Exception {
+    batcher.leads(2);
     batcher.measured(Duration.ofSeconds(1));
     call.write(puts(2, 0));
     begun.take().answer();
@@ -152,8 +157,12 @@ class StreamingPipelineTest {
     assertThat(numberOfAnswerTo(begun.take())).isEqualTo(1);
   }
 
-  @Test
-  void anIdleNodeAnswersEachWriteAtOnce() throws Exception {
+  @ParameterizedTest
+  @CsvSource({"PT0S, 12", "PT1S, 1"})
+  void aNodeThatIsIdleOrLeadsOneShardAnswersEachWriteAtOnce(Duration wait, int shards)
+      throws Exception {
+    batcher.measured(wait);
+    batcher.leads(shards);
     call.write(puts(2, 0));
     assertThat(numberOfAnswerTo(begun.take())).isZero();
     assertThat(numberOfAnswerTo(begun.take())).isEqualTo(1);
