@@ -60,7 +60,8 @@ public final class AvailablePlacement {
   /// Places `n` replicas of each shard of a new keyspace, which the next document will create.
   static List<ReplicaSet> first(ClusterState state, int n) {
     List<List<String>> nowhere = Collections.nCopies(AvailableLayout.SHARDING.shards(), List.of());
-    // With unequal zones a first plan can leave a node empty, which the next one would change.
+    // Only a second plan fills a node that unequal zones leave empty. Without it here, the new
+    // keyspace would begin with moving replicas.
     return place(place(nowhere, state.active(), n), state.active(), n).stream()
         .map(stores -> ReplicaSet.first(state.epoch() + 1, stores))
         .toList();

@@ -6,9 +6,11 @@ import io.ringhold.available.Actor;
 import io.ringhold.available.ConflictPolicy;
 import io.ringhold.available.Quorums;
 import io.ringhold.available.ReplicaSet;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Random;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -67,6 +69,25 @@ class AvailablePlacementTest {
 
   private static String reason(ClusterDecision decision) {
     return ((ClusterDecision.Refused) decision).reason();
+  }
+
+  @Test
+  void aNewKeyspaceMovesNothingWhateverTheZonesAre() {
+    var random = new Random(53);
+    ClusterState empty = state;
+    for (int run = 0; run < 300; run++) {
+      List<Member> members = new ArrayList<>(empty.members());
+      for (int node = random.nextInt(10, 21); node > 0; node--) {
+        members.add(States.member("n" + node, "zone-" + random.nextInt(3)));
+      }
+      List<List<String>> all = members.stream().map(one -> List.of(one.name())).toList();
+      state =
+          States.of(1, members.stream().map(Member::name).toList(), all)
+              .withMembers(members)
+              .withFeatureLevel(Feature.AVAILABLE_KEYSPACES.level());
+      write(create(3, 2, 2));
+      assertAtRest(3);
+    }
   }
 
   @Test

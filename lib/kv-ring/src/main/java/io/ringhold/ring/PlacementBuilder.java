@@ -33,8 +33,8 @@ final class PlacementBuilder {
   /// The number of shards that each pair of nodes shares.
   private final int[][] shared;
 
-  /// Whether no replica is kept. The founders of a cluster each compute its placement, also at a
-  /// restart, so all releases must get the same result for it.
+  /// True until an existing replica is kept. The founders of a cluster each compute its first
+  /// placement, also at a restart, so that placement must not change between releases.
   private boolean isNewCluster = true;
 
   PlacementBuilder(List<Node> unsorted, int shards, int replication) {
@@ -125,7 +125,7 @@ final class PlacementBuilder {
   }
 
   /// Moves replicas from nodes with many to nodes with few until no move makes the counts more
-  /// equal. Each move lowers the sum of the squared counts, so the loop ends.
+  /// equal. Each move, or pair of moves, lowers the sum of the squared counts, so the loop ends.
   void level() {
     var byLoad = new ArrayList<>(IntStream.range(0, nodes.size()).boxed().toList());
     boolean hasMoved;
@@ -134,8 +134,8 @@ final class PlacementBuilder {
     } while (hasMoved);
   }
 
-  /// Gives a node its first replica where the zones forbid every move from a node with several. A
-  /// node with one replica gives that away, and takes one of theirs instead.
+  /// Fills an empty node in two moves where the zones forbid a single one. A node with one replica
+  /// hands it over, and then takes one from a node with several.
   private boolean moveTwoForEmptyNode(List<Integer> byLoad) {
     if (loads[byLoad.get(byLoad.size() - 1)] < 2) {
       return false;

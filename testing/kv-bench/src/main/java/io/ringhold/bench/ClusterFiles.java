@@ -75,27 +75,11 @@ final class ClusterFiles {
     return sizes.values().stream().mapToLong(Long::longValue).sum();
   }
 
-  /// Copies the `server.log` of each node that a cluster's directory has into `logs`.
-  static void copyLogs(Path cluster, Path logs) throws IOException {
-    Files.createDirectories(logs);
-    for (int node = 0; Files.exists(logOf(cluster, node)); node++) {
-      Files.copy(logOf(cluster, node), keptLogOf(cluster, node, logs));
-    }
-  }
-
-  private static Path logOf(Path cluster, int node) {
-    return cluster.resolve(nodeName(node), LOG_DIRECTORY, "server.log");
-  }
-
-  private static Path keptLogOf(Path cluster, int node, Path logs) {
-    return logs.resolve(cluster.getFileName() + "-" + nodeName(node) + ".log");
-  }
-
   /// Hard-links each node's `server.log` into `logs`, so that it outlives the cluster's directory.
   static void keepLogs(Path cluster, int nodes, Path logs) throws IOException {
     for (int node = 0; node < nodes; node++) {
-      Path log = logOf(cluster, node);
-      Path kept = keptLogOf(cluster, node, logs);
+      Path log = cluster.resolve(nodeName(node), LOG_DIRECTORY, "server.log");
+      Path kept = logs.resolve(cluster.getFileName() + "-" + nodeName(node) + ".log");
       if (Files.exists(log) && !Files.exists(kept)) {
         Files.createLink(kept, log);
       }

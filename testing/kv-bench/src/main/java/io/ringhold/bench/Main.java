@@ -73,7 +73,7 @@ final class Main implements Callable<Integer> {
           subjects.start();
           new Comparison(options, servers, subjects, this::print).run();
         } catch (IOException | ExecutionException | RuntimeException e) {
-          System.err.println("bench: the logs of the nodes are in " + servers.saveLogs());
+          servers.keepLogs();
           throw e;
         }
       }

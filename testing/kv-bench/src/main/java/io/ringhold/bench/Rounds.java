@@ -112,15 +112,15 @@ record Rounds(
 
   record Measured(Report.Row row, List<PairedRatio> ratios) {}
 
-  /// Runs all cells in each round. Reads are quicker with few tables than with many, and only
-  /// writes change their number. So the rounds of one read in a row would all meet the same tables.
+  /// Runs all cells in each round, so that reads meet varying numbers of SSTables. That number
+  /// affects their speed, and only writes change it.
   List<Measured> run(List<Cell> cells) throws InterruptedException, ExecutionException {
     Map<Cell, Map<String, List<Figures>>> runs = new LinkedHashMap<>();
     for (int round = 0; round < rounds; round++) {
       System.err.printf("bench: round %d of %d%n", round + 1, rounds);
       for (Cell cell : cells) {
         var ofCell = runs.computeIfAbsent(cell, _ -> new LinkedHashMap<>());
-        // The stores take turns to be first, as that one runs beside what the last cell has left.
+        // The order rotates, as the first store competes with the background work of the last cell.
         for (int i = 0; i < subjects.size(); i++) {
           Subject subject = subjects.get((round + i) % subjects.size());
           var figures = new Load(subject, cell, records).run(warmUp, measured);

@@ -16,7 +16,8 @@ import java.util.stream.Collectors;
 ///
 /// More processes on the same processors make each operation cost more. So each size has a control:
 /// independent clusters of three nodes, with about as many nodes in all. The cluster and its
-/// control take turns in short rounds, because the speed of a machine drifts.
+/// control take turns in short rounds, because the speed of a machine drifts. With `--against`, the
+/// control is a cluster of the same size from another checkout.
 final class Scaling {
   static final List<Workload> WORKLOADS = List.of(Workload.PUT, Workload.GET);
 
@@ -80,11 +81,18 @@ final class Scaling {
       } finally {
         controls.forEach(RingholdCluster::discard);
       }
-      Files.writeString(
-          target.resolve("scaling.json"),
-          rows.stream().map(ScalingRow::json).collect(Collectors.joining(",\n", "[\n", "\n]\n")));
-      Files.writeString(target.resolve("scaling.svg"), ScalingPlot.of(rows));
+      if (settings.against().isEmpty()) {
+        writeFiles(target);
+      }
     }
+  }
+
+  /// Writes the rows so far, and their plot beside independent clusters of three nodes.
+  private void writeFiles(Path target) throws IOException {
+    Files.writeString(
+        target.resolve("scaling.json"),
+        rows.stream().map(ScalingRow::json).collect(Collectors.joining(",\n", "[\n", "\n]\n")));
+    Files.writeString(target.resolve("scaling.svg"), ScalingPlot.of(rows));
     System.err.println("bench: scaling.json and scaling.svg are in " + target);
   }
 

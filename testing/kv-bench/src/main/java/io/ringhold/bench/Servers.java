@@ -33,15 +33,19 @@ final class Servers implements AutoCloseable {
     return directory;
   }
 
-  /// Copies the nodes' logs to a directory that [#close] does not delete, and returns it.
-  Path saveLogs() throws IOException {
-    Path saved = directory.resolveSibling(directory.getFileName() + "-logs");
+  /// Links the logs of all three-node clusters into a directory that [#close] does not delete, and
+  /// says where that is.
+  void keepLogs() {
+    Path logs = directory.resolveSibling(directory.getFileName() + "-logs");
     try (var clusters = Files.list(directory)) {
+      Files.createDirectories(logs);
       for (Path cluster : clusters.toList()) {
-        ClusterFiles.copyLogs(cluster, saved);
+        ClusterFiles.keepLogs(cluster, RingholdCluster.NODES, logs);
       }
+      System.err.println("bench: the logs of the nodes that it started are in " + logs);
+    } catch (IOException e) {
+      System.err.println("bench: the logs of the nodes could not be kept: " + e.getMessage());
     }
-    return saved;
   }
 
   void add(ProcessHandle process) {

@@ -9,11 +9,11 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Each shard commits its writes at another moment. A response message for each shard costs the
 /// node and the client processor time. The wait is limited, so a shard that is late, or a write
-/// that waits for a lock, is answered separately (ADR 52).
+/// that waits for a lock, is answered separately.
 final class ResponseDelay {
   private static final Duration DELAY_MAX = Duration.ofMillis(20);
 
-  /// Nothing is held this close to the call's deadline, after which a client learns no outcome.
+  /// No wait begins this close to the call's deadline, because a client ignores late responses.
   private static final Duration URGENT_WITHIN = Duration.ofMillis(200);
 
   private final Timer timer;

@@ -115,13 +115,12 @@ public final class MessageBatcher {
     return delay.isPositive();
   }
 
-  /// Notes how many shards this node leads.
-  public void leads(int shards) {
+  public void setLedShards(int shards) {
     ledShards = shards;
   }
 
-  /// Whether the responses to a message of writes should wait for each other. That only saves
-  /// processor time. With one shard it saves none, and keeps clients from joining the next entry.
+  /// Whether to hold the responses to a message of writes until all are ready. That saves processor
+  /// time if several shards commit them. With one shard it only makes clients miss the next entry.
   public boolean holdsResponses() {
     return isBusy() && ledShards > 1;
   }

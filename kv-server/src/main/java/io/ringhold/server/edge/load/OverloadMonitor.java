@@ -121,7 +121,7 @@ public class OverloadMonitor implements ServerBuilderCustomizer<VertxServerBuild
       limiter.measured(wait);
       batcher.measured(wait);
       if (batcher.isBusy()) {
-        batcher.leads(node.ledShards().size());
+        batcher.setLedShards(node.ledShards().size());
       }
     } else {
       limiter.measuredWhileStarting(wait);

@@ -69,9 +69,12 @@ final class BatchDelay {
             >= USUAL_SHARE_AWAITED * shards.stream().mapToInt(Progress::expected).sum();
   }
 
-  /// Ends the wait of the next entry.
+  /// Ends the wait of the next entry, unless it waits for the steps of transactions, which come in
+  /// several bursts.
   void expectNoMore() {
-    expected = 0;
+    if (!isMostlySteps()) {
+      expected = 0;
+    }
   }
 
   boolean isFull(int commands) {

@@ -194,7 +194,7 @@ public final class GroupCommitQueue implements AutoCloseable {
     }
   }
 
-  /// Wakes the queues that one burst has given commands.
+  /// Wakes the idle queues that one burst has given their first command, or has filled.
   private static void wakeAll(Set<GroupCommitQueue> queues) {
     boolean isComplete =
         BatchDelay.isBurstComplete(queues.stream().map(GroupCommitQueue::progress).toList());
@@ -283,7 +283,7 @@ public final class GroupCommitQueue implements AutoCloseable {
   /// Returns how many nanoseconds to wait before the next entry, or 0 when it is due.
   private long untilNext() {
     if (isBusy) {
-      // On a busy node a commit takes longer than a poll, and each poll costs a thread switch.
+      // Each poll costs a thread switch, so the first one waits until the entry is overdue.
       return Math.max(POLL_NANOS, nanosUntilOverdue());
     }
     if (queue.isEmpty()) {

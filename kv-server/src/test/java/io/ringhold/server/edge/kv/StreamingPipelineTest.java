@@ -117,7 +117,7 @@ class StreamingPipelineTest {
 
   @Test
   void aHeldMessageKeepsTheContextOfItsCall() throws Exception {
-    batcher.leads(2);
+    batcher.setLedShards(2);
     batcher.measured(Duration.ofSeconds(1));
     call.write(puts(2, 0));
     Begun first = begun.take();
@@ -137,7 +137,7 @@ class StreamingPipelineTest {
 
   @Test
   void aBusyNodeAnswersTheWritesOfAMessageTogether() throws Exception {
-    batcher.leads(2);
+    batcher.setLedShards(2);
     batcher.measured(Duration.ofSeconds(1));
     call.write(puts(2, 0));
     begun.take().answer();
@@ -148,7 +148,7 @@ class StreamingPipelineTest {
 
   @Test
   void aLateWriteHoldsUpTheOthersOnlyUntilTheTimerEnds() throws Exception {
-    batcher.leads(2);
+    batcher.setLedShards(2);
     batcher.measured(Duration.ofSeconds(1));
     call.write(puts(2, 0));
     begun.take().answer();
@@ -162,7 +162,7 @@ class StreamingPipelineTest {
   void aNodeThatIsIdleOrLeadsOneShardAnswersEachWriteAtOnce(Duration wait, int shards)
       throws Exception {
     batcher.measured(wait);
-    batcher.leads(shards);
+    batcher.setLedShards(shards);
     call.write(puts(2, 0));
     assertThat(numberOfAnswerTo(begun.take())).isZero();
     assertThat(numberOfAnswerTo(begun.take())).isEqualTo(1);

@@ -80,6 +80,14 @@ class BatchDelayTest {
     assertThat(delay.remainingNanos(5, now, now, now)).isPositive();
   }
 
+  @Test
+  void stepsAcrossShardsGoOnWaitingAfterACompleteBurst() {
+    stepShare = 1;
+    commit(50, 20, MS);
+    delay.expectNoMore();
+    assertThat(delay.remainingNanos(5, now, now, now)).isPositive();
+  }
+
   private void commit(int entries, int commands, long nanos) {
     for (int i = 0; i < entries; i++) {
       now += nanos;
