@@ -10,12 +10,16 @@ import java.util.Set;
 ///
 /// With one leader, a client sends the requests for all of these shards in one call, their reads
 /// share a confirmation, and transactions among them stay on one node. So they get one leader when
-/// they have many requests, and several again when that node lacks processor time or waits for its
-/// disk (ADR 52). Only one thread at a time may use this class.
+/// their requests take a good part of the processors, and several again when that node lacks
+/// processor time or waits for its disk (ADR 52). Only one thread at a time may use this class.
 public final class SharedLeaderPolicy {
-  /// The fewest requests in a second for which shards get one leader. Below that there is little to
-  /// save, and a node that fails interrupts fewer shards if the leaders are spread.
-  private static final int REQUESTS_PER_SECOND = 1_000;
+  /// The fewest requests in a second for which shards get one leader. Nodes that are busy with
+  /// fewer have other work, such as compactions, which one leader would not lessen.
+  private static final int REQUESTS_PER_SECOND = 100;
+
+  /// The mean processor utilization of their nodes from which shards get one leader. Below that
+  /// there is little to save, and a node that fails interrupts fewer shards if leaders are spread.
+  private static final double UTILIZATION_WORTH_SAVING = 0.1;
 
   /// The most processors that count for one node. On a large machine, single threads limit a leader
   /// long before all processors are in use, and so much load fills its batches anyway.
@@ -109,10 +113,12 @@ public final class SharedLeaderPolicy {
             .flatMap(store -> minute.usage(store).stream())
             .filter(usage -> usage.processors() > 0)
             .toList();
+    double utilization =
+        usages.stream().mapToDouble(SharedLeaderPolicy::utilization).average().orElse(0);
     return usages.size() == group.stores().size()
         && usages.stream().allMatch(usage -> usage.meanWaitingReads() < DISK_READS_FOR_ONE_LEADER)
-        && usages.stream().mapToDouble(SharedLeaderPolicy::utilization).average().orElseThrow()
-            < UTILIZATION_FOR_ONE_LEADER
+        && utilization >= UTILIZATION_WORTH_SAVING
+        && utilization < UTILIZATION_FOR_ONE_LEADER
         && group.shards().stream().mapToDouble(minute::requestsPerSecond).sum()
             >= REQUESTS_PER_SECOND;
   }

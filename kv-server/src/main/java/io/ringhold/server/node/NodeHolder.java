@@ -5,6 +5,7 @@ import io.ringhold.server.failure.Errors;
 import io.ringhold.server.membership.ClusterBootstrap;
 import io.ringhold.server.membership.DiskRollbackDetector;
 import io.ringhold.server.raft.RaftNode;
+import io.ringhold.server.raft.log.EntryPacer;
 import io.ringhold.server.request.Requests;
 import java.time.Duration;
 import java.util.Optional;
@@ -17,6 +18,7 @@ public final class NodeHolder {
   private static final Duration CLIENTS_WAIT_MAX = Duration.ofSeconds(1);
 
   private final AuditLog audit = new AuditLog(System::nanoTime);
+  private final EntryPacer pacer = new EntryPacer();
   private volatile Duration clientsWait = Duration.ZERO;
   private volatile boolean isStopping;
   private final long startedAtNanos = System.nanoTime();
@@ -105,6 +107,12 @@ public final class NodeHolder {
 
   public void clientsWait(Duration measured) {
     clientsWait = measured;
+    pacer.measured(measured);
+  }
+
+  /// See [EntryPacer#intervalNanos].
+  public long entryIntervalNanos() {
+    return pacer.intervalNanos();
   }
 
   /// Marks the node as stopping. It still answers for a while, but should lead no shard.

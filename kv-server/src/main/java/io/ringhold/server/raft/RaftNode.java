@@ -235,6 +235,7 @@ public final class RaftNode implements AutoCloseable {
                 options.logs(),
                 timing(),
                 seams.proposers(),
+                options.hooks()::entryIntervalNanos,
                 seams.logBytesForAbsentMax(),
                 server,
                 peers,

@@ -54,6 +54,12 @@ class SharedLeaderPolicyTest {
   }
 
   @Test
+  void slowNodesGetOneLeaderAtALowRate() {
+    writesPerSecond = 10;
+    assertThat(leadersAfter(2)).hasSize(1);
+  }
+
+  @Test
   void readsCountAsLoadToo() {
     writesPerSecond = 0;
     readsPerSecond = 100;
@@ -63,7 +69,12 @@ class SharedLeaderPolicyTest {
   @Test
   void leadersStaySpreadWhereOneWouldNotHelp() {
     Map.<String, Consumer<SharedLeaderPolicyTest>>of(
-            "few requests", test -> test.writesPerSecond = 80,
+            "few requests", test -> test.writesPerSecond = 8,
+            "nearly idle nodes",
+                test -> {
+                  test.leaderShare = 0.15;
+                  test.followerShare = 0.06;
+                },
             "busy nodes", test -> test.leaderShare = 0.75,
             "several busy processors of many", test -> test.processors = 32,
             "reads wait for the disks", test -> test.diskReads = 0.4,

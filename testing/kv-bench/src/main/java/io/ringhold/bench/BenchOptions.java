@@ -51,7 +51,7 @@ final class BenchOptions {
       names = "--against",
       paramLabel = "DIR",
       description =
-          "Another checkout of Ringhold, measured beside this one and etcd, cell by cell. Can be repeated: the stores are named other, other2, and so on. LARGE measures it first in each scenario of the disk. In SCALING its cluster of the same size is the control, also with --no-control.")
+          "Another checkout of Ringhold, measured beside this one and etcd, in alternating rounds. Can be repeated: the stores are named other, other2, and so on. LARGE measures it first in each scenario of the disk. In SCALING its cluster of the same size is the control, also with --no-control.")
   List<Path> others = new ArrayList<>();
 
   @Option(

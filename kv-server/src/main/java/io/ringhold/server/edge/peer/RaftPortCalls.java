@@ -57,6 +57,11 @@ public record RaftPortCalls(NodeHolder nodes) implements RaftNodeHooks {
   }
 
   @Override
+  public long entryIntervalNanos() {
+    return nodes.entryIntervalNanos();
+  }
+
+  @Override
   public boolean isClearedBy(String peerId) {
     DiskRollbackDetector detector = nodes.detectorOrNull();
     return detector == null || detector.isClearedBy(ShardGroup.storeIdOf(peerId));

@@ -24,6 +24,15 @@ final class BatchDelay {
 
   private static final double USUAL_SHARE_AWAITED = 0.75;
 
+  /// A commit counts with its whole time up to this, or up to four times the recent ones.
+  private static final long USUAL_COMMIT_NANOS_MAX = 2 * TOTAL_NANOS_MAX;
+
+  /// An entry is overdue after this time at the latest.
+  private static final long OVERDUE_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(500);
+
+  /// A shard has several writers if its entries expect more commands than this, on average.
+  private static final double LONE_WRITER = 1.5;
+
   /// How many commands a shard has for its next entry, and how many it expects.
   record Progress(int commands, int expected) {}
 
@@ -42,7 +51,8 @@ final class BatchDelay {
         isMostlySteps() && expected > 1 ? (int) (meanExpected * USUAL_SHARE_AWAITED) : expected;
     appliedAtNanos = nowNanos;
     // One stalled commit must not delay the many entries after it.
-    long took = Math.min(nowNanos - proposedAtNanos, 2 * TOTAL_NANOS_MAX);
+    long took =
+        Math.min(nowNanos - proposedAtNanos, Math.max(USUAL_COMMIT_NANOS_MAX, 4 * commitNanos));
     commitNanos += (took - commitNanos) / SMOOTHING;
   }
 
@@ -53,7 +63,7 @@ final class BatchDelay {
   /// Returns the time until an entry in flight has taken much longer than the recent ones. It is
   /// negative if the entry is overdue already.
   long nanosUntilOverdue(long inFlightNanos) {
-    return 2 * commitNanos - inFlightNanos;
+    return Math.min(2 * commitNanos, OVERDUE_NANOS_MAX) - inFlightNanos;
   }
 
   Progress progress(int commands) {
@@ -81,6 +91,10 @@ final class BatchDelay {
     return commands >= expected;
   }
 
+  boolean hasSeveralWriters() {
+    return meanExpected > LONE_WRITER;
+  }
+
   /// Returns how much longer the next entry waits for more commands, or 0 when it is due.
   ///
   /// @param firstAtNanos when the oldest of the waiting commands came
@@ -91,7 +105,8 @@ final class BatchDelay {
     }
     long sinceApplied = nowNanos - appliedAtNanos;
     if (isMostlySteps()) {
-      return Math.max(0, commitNanos - Math.min(sinceApplied, nowNanos - firstAtNanos));
+      long total = Math.min(commitNanos, USUAL_COMMIT_NANOS_MAX);
+      return Math.max(0, total - Math.min(sinceApplied, nowNanos - firstAtNanos));
     }
     long total = Math.clamp(commitNanos, TOTAL_NANOS_MIN, TOTAL_NANOS_MAX);
     long gap = GAP_NANOS_MIN + (total - TOTAL_NANOS_MIN);

@@ -9,11 +9,7 @@ import io.ringhold.server.shard.Outcome;
 import io.ringhold.server.shard.Refusal;
 import io.ringhold.server.time.BatchingScope;
 import io.ringhold.server.time.Deadline;
-import io.ringhold.txn.TxnLogCommand.Commit;
-import io.ringhold.txn.TxnLogCommand.Settle;
 import java.time.Duration;
-import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -23,28 +19,29 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntToLongFunction;
+import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The group commit queue of one shard. It collects the commands that arrive while a Raft log entry
 /// is in flight, and proposes them together as the next entry.
 ///
-/// An idle queue proposes at once; a busy one fills entries of up to [#COMMANDS_PER_ENTRY_MAX]
-/// commands, so one fsync and one round to the followers serve them all. An entry costs the same
-/// processor time whatever it carries, so only one is in flight. For the same reason the next entry
-/// waits a moment for the clients of the last one, as most of them write again at once
-/// ([BatchDelay]).
+/// An idle queue proposes at once; a busy one fills entries of up to
+/// [CommandBacklog#COMMANDS_PER_ENTRY_MAX] commands, so one fsync and one round to the followers
+/// serve them all. An entry costs the same processor time whatever it carries, so only one is in
+/// flight. For the same reason the next entry waits a moment for the clients of the last one, as
+/// most of them write again at once ([BatchDelay]), and longer on a node that is starved of
+/// processor time ([EntryPacer]).
 public final class GroupCommitQueue implements AutoCloseable {
-  private static final int COMMANDS_PER_ENTRY_MAX = 256;
-  private static final int ENTRY_BYTES_TARGET = 512 * 1024;
-  private static final int WAITING_COMMANDS_MAX = 4_096;
-  private static final long WAITING_BYTES_MAX = 16 * 1024 * 1024;
-
-  /// How often the queue checks for passed deadlines. A timer for each command would cost as much
-  /// as queueing the command.
+  /// How late the queue may notice a passed deadline, and how often it reports an overdue entry. A
+  /// timer for each command would cost as much as queueing the command.
   private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
   /// How long a finished transaction's clean-up command waits to share a log entry with others.
   private static final long CLEAN_UP_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+  /// The interval of a starved node ends this long before a deadline, to leave time for the commit.
+  private static final long URGENT_WITHIN_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
   private static final Consumer<Set<GroupCommitQueue>> WAKE_AFTER_BURST = GroupCommitQueue::wakeAll;
 
@@ -53,79 +50,51 @@ public final class GroupCommitQueue implements AutoCloseable {
     CompletableFuture<List<Outcome>> propose(LogEntry entry);
   }
 
-  private record Waiting(
-      Command command,
-      int bytes,
-      long sinceNanos,
-      Deadline deadline,
-      CompletableFuture<Outcome> outcome) {
-    boolean isCleanUp() {
-      return command instanceof Command.Transact(Settle _);
-    }
-
-    /// Whether the command writes nothing, and only needs some entry to be committed.
-    boolean isEmpty() {
-      return command.equals(Command.Write.NOTHING);
-    }
-
-    boolean isStepAcrossShards() {
-      return command instanceof Command.Transact(var step)
-          && !(step instanceof Commit)
-          && !isCleanUp();
-    }
-
-    void answer(Outcome answer) {
-      outcome.complete(answer);
-    }
-  }
-
   private final int shard;
   private final Function<List<Command>, CompletableFuture<List<Outcome>>> log;
   private final IntToLongFunction backpressure;
+  private final LongSupplier interval;
   private final Runnable whileOverdue;
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition changed = lock.newCondition();
   private final Condition idle = lock.newCondition();
   private final ProposalPause pause = new ProposalPause(System.nanoTime());
-  private final ArrayDeque<Waiting> queue = new ArrayDeque<>();
-  private long queuedBytes;
-
-  /// The number of queued commands, without the clean-ups of transactions.
-  private int awaited;
-
-  /// The number of queued commands that write nothing. They add no work, so they join the next
-  /// entry even if the queue is full. Otherwise a cluster snapshot would need room in all queues.
-  private int empty;
-
-  private long firstAwaitedAtNanos;
-  private long arrivedAtNanos;
+  private final CommandBacklog queue = new CommandBacklog();
 
   /// Whether a proposed entry has not been applied yet. `underWay` holds its commands.
   private boolean isBusy;
 
-  private List<Waiting> underWay = List.of();
+  private List<QueuedCommand> underWay = List.of();
 
   private final BatchDelay delay = new BatchDelay();
   private long appliedAtNanos = System.nanoTime();
-  private long polledAtNanos = System.nanoTime();
   private long proposedAtNanos;
   private boolean closed;
+
+  /// When to check for passed deadlines next. No command's deadline is more than a poll earlier.
+  private long deadlinesDueAtNanos = System.nanoTime();
+
+  /// The [#endOfInterval] that the queue's thread last waited for.
+  private long pacedUntilNanos = System.nanoTime();
 
   /// The time before which backpressure holds back the next entry.
   private volatile long pausedUntilNanos = System.nanoTime();
 
   /// The newest lease renewal. While it is queued, entries skip backpressure, lest the lease end.
-  private @Nullable Waiting renewal;
+  private @Nullable QueuedCommand renewal;
 
   /// @param log makes one entry of the commands, and gives it to a [Proposer]
   /// @param backpressure returns the nanoseconds to wait after an entry of a given size in bytes
+  /// @param interval see [EntryPacer#intervalNanos]
   /// @param whileOverdue runs at each poll while an entry takes much longer than the recent ones.
   ///   It must not block
   public GroupCommitQueue(
       int shard,
       Function<List<Command>, CompletableFuture<List<Outcome>>> log,
       IntToLongFunction backpressure,
+      LongSupplier interval,
       Runnable whileOverdue) {
+    this.interval = interval;
     this.shard = shard;
     this.log = log;
     this.backpressure = backpressure;
@@ -137,8 +106,8 @@ public final class GroupCommitQueue implements AutoCloseable {
   /// Queues a command. The result completes when it is applied or refused, or the deadline passes.
   /// Callbacks on the result run on a thread of the shard, and must neither block nor submit.
   public CompletableFuture<Outcome> submit(Command command, Deadline deadline) {
-    Waiting waiting =
-        new Waiting(
+    QueuedCommand waiting =
+        new QueuedCommand(
             command,
             LogEntryCodec.encodedBytesMax(command),
             System.nanoTime(),
@@ -151,21 +120,20 @@ public final class GroupCommitQueue implements AutoCloseable {
   }
 
   /// Adds the command to the queue and returns null, or returns why it is refused.
-  private @Nullable Outcome enqueue(Waiting waiting) {
+  private @Nullable Outcome enqueue(QueuedCommand waiting) {
     lock.lock();
     try {
       if (closed) {
         return refused(Refusal.Reason.NOT_READY, "shard %d is closing on this node");
       }
-      boolean joinsNextEntry = waiting.isEmpty() && empty < COMMANDS_PER_ENTRY_MAX;
-      if (!joinsNextEntry
-          && (queue.size() >= WAITING_COMMANDS_MAX || queuedBytes > WAITING_BYTES_MAX)) {
+      boolean joinsNextEntry = queue.joinsNextEntry(waiting);
+      if (!joinsNextEntry && queue.isFull()) {
         return refused(
             Refusal.Reason.OVERLOADED,
             "shard %d has "
-                + WAITING_COMMANDS_MAX
+                + CommandBacklog.COMMANDS_MAX
                 + " commands or "
-                + WAITING_BYTES_MAX
+                + CommandBacklog.BYTES_MAX
                 + " bytes waiting, its limit; not applied, try again later");
       }
       if (!joinsNextEntry && wouldBeLate(waiting)) {
@@ -178,12 +146,14 @@ public final class GroupCommitQueue implements AutoCloseable {
       if (isRenewal) {
         renewal = waiting;
       }
-      queuedBytes += waiting.bytes();
-      firstAwaitedAtNanos = awaited == 0 ? waiting.sinceNanos() : firstAwaitedAtNanos;
-      awaited += waiting.isCleanUp() ? 0 : 1;
-      empty += waiting.isEmpty() ? 1 : 0;
-      arrivedAtNanos = waiting.sinceNanos();
-      boolean mayBeDue = !isBusy && (awaited <= 1 || isRenewal || delay.isFull(awaited));
+      if (waiting.deadline().atNanos() + POLL_NANOS - deadlinesDueAtNanos < 0) {
+        deadlinesDueAtNanos = waiting.deadline().atNanos();
+        // The thread of a queue that has been idle is woken below.
+        if (isBusy || queue.awaited() > 1) {
+          changed.signal();
+        }
+      }
+      boolean mayBeDue = !isBusy && (isRenewal || mayShortenWait(waiting));
       // The wake-up waits for the end of a burst, or its first write would get its own entry.
       if (mayBeDue && !BatchingScope.afterwards(WAKE_AFTER_BURST, this)) {
         changed.signal();
@@ -192,6 +162,16 @@ public final class GroupCommitQueue implements AutoCloseable {
     } finally {
       lock.unlock();
     }
+  }
+
+  /// Whether the next entry may be due earlier now that this command has been added.
+  private boolean mayShortenWait(QueuedCommand added) {
+    if (queue.awaited() <= 1) {
+      return true;
+    }
+    return pacedUntilNanos - added.sinceNanos() > 0
+        ? endOfInterval() - pacedUntilNanos < 0
+        : delay.isFull(queue.awaited());
   }
 
   /// Wakes the idle queues that one burst has given their first command, or has filled.
@@ -204,7 +184,7 @@ public final class GroupCommitQueue implements AutoCloseable {
   private BatchDelay.Progress progress() {
     lock.lock();
     try {
-      return delay.progress(awaited);
+      return delay.progress(queue.awaited());
     } finally {
       lock.unlock();
     }
@@ -227,9 +207,8 @@ public final class GroupCommitQueue implements AutoCloseable {
   /// Whether to refuse a write because the queue is held up, and its oldest command has waited over
   /// half of the time that this write has left. It is false if no entry was applied in that wait,
   /// as the shard may have lost its majority instead, and for a lease renewal, lest the lease end.
-  private boolean wouldBeLate(Waiting next) {
-    Waiting first = queue.peekFirst();
-    return first != null
+  private boolean wouldBeLate(QueuedCommand next) {
+    return queue.first() instanceof QueuedCommand first
         && (next.command() instanceof Command.Write
             || (next.command() instanceof Command.Transact step && step.work() != null))
         && (isBusy || pausedUntilNanos - next.sinceNanos() > 0)
@@ -239,10 +218,10 @@ public final class GroupCommitQueue implements AutoCloseable {
 
   private void run() {
     try {
-      for (List<Waiting> group = take(); !group.isEmpty(); group = take()) {
+      for (List<QueuedCommand> group = take(); !group.isEmpty(); group = take()) {
         propose(group);
         // This is computed while the entry is in flight, so that no write waits for it.
-        long nanos = backpressure.applyAsLong(group.stream().mapToInt(Waiting::bytes).sum());
+        long nanos = backpressure.applyAsLong(group.stream().mapToInt(QueuedCommand::bytes).sum());
         pausedUntilNanos = System.nanoTime() + nanos;
       }
     } catch (InterruptedException _) {
@@ -251,20 +230,22 @@ public final class GroupCommitQueue implements AutoCloseable {
   }
 
   /// Waits for the commands of the next log entry. The list is empty once the queue has shut down.
-  private List<Waiting> take() throws InterruptedException {
+  private List<QueuedCommand> take() throws InterruptedException {
     lock.lock();
     try {
-      List<Waiting> group = new ArrayList<>();
+      List<QueuedCommand> group = List.of();
       while (group.isEmpty() && !isOver()) {
         long nanos = untilNext();
         if (nanos > 0) {
-          changed.awaitNanos(nanos);
+          boolean isIdle = !isBusy && queue.first() == null;
+          changed.awaitNanos(
+              isIdle ? nanos : Math.min(nanos, deadlinesDueAtNanos - System.nanoTime()));
           endPastDeadline();
           if (isBusy && nanosUntilOverdue() < 0) {
             whileOverdue.run();
           }
         } else {
-          fill(group);
+          group = queue.removeEntry(this::refuseIfPastDeadline);
         }
       }
       isBusy = true;
@@ -286,23 +267,38 @@ public final class GroupCommitQueue implements AutoCloseable {
       // Each poll costs a thread switch, so the first one waits until the entry is overdue.
       return Math.max(POLL_NANOS, nanosUntilOverdue());
     }
-    if (queue.isEmpty()) {
+    if (!(queue.first() instanceof QueuedCommand first)) {
       return Long.MAX_VALUE;
     }
     long now = System.nanoTime();
     if (pause.left(now) > 0) {
-      return Math.min(POLL_NANOS, pause.left(now));
+      return pause.left(now);
     }
     if (renewal != null && !renewal.outcome().isDone()) {
       return 0;
     }
-    long cleanUpDueInNanos = queue.getFirst().sinceNanos() + CLEAN_UP_DELAY_NANOS - now;
-    if (awaited == 0 && cleanUpDueInNanos > 0) {
+    long cleanUpDueInNanos = first.sinceNanos() + CLEAN_UP_DELAY_NANOS - now;
+    if (queue.awaited() == 0 && cleanUpDueInNanos > 0) {
       return cleanUpDueInNanos;
     }
-    return pausedUntilNanos - now > 0
-        ? Math.min(POLL_NANOS, pausedUntilNanos - now)
-        : delay.remainingNanos(awaited, firstAwaitedAtNanos, arrivedAtNanos, now);
+    if (pausedUntilNanos - now > 0) {
+      return pausedUntilNanos - now;
+    }
+    pacedUntilNanos = endOfInterval();
+    return pacedUntilNanos - now > 0
+        ? pacedUntilNanos - now
+        : delay.remainingNanos(
+            queue.awaited(), queue.firstAwaitedAtNanos(), queue.arrivedAtNanos(), now);
+  }
+
+  /// Returns until when a starved node holds back the next entry. That is in the past if the node
+  /// is not starved, or if waiting would not make the entry cheaper.
+  private long endOfInterval() {
+    if (queue.isWorthAnEntry() || !delay.hasSeveralWriters()) {
+      return appliedAtNanos;
+    }
+    long untilUrgent = queue.earliestDeadlineNanos() - URGENT_WITHIN_NANOS - appliedAtNanos;
+    return appliedAtNanos + Math.min(interval.getAsLong(), untilUrgent);
   }
 
   private long nanosUntilOverdue() {
@@ -310,11 +306,11 @@ public final class GroupCommitQueue implements AutoCloseable {
   }
 
   private void endPastDeadline() {
-    if (System.nanoTime() - polledAtNanos < POLL_NANOS) {
+    long now = System.nanoTime();
+    if (deadlinesDueAtNanos - now > 0) {
       return;
     }
-    polledAtNanos = System.nanoTime();
-    for (Waiting waiting : underWay) {
+    for (QueuedCommand waiting : underWay) {
       if (waiting.deadline().isOver()) {
         waiting.answer(
             new Outcome.Indeterminate(
@@ -323,13 +319,19 @@ public final class GroupCommitQueue implements AutoCloseable {
       }
     }
     queue.removeIf(this::refuseIfPastDeadline);
+    long untilEarliest =
+        Stream.concat(underWay.stream(), queue.stream())
+            .filter(waiting -> !waiting.outcome().isDone())
+            .mapToLong(waiting -> waiting.deadline().atNanos() - now)
+            .min()
+            .orElse(POLL_NANOS);
+    deadlinesDueAtNanos = now + Math.max(POLL_NANOS, untilEarliest);
   }
 
-  private boolean refuseIfPastDeadline(Waiting waiting) {
+  private boolean refuseIfPastDeadline(QueuedCommand waiting) {
     if (!waiting.deadline().isOver()) {
       return false;
     }
-    dequeued(waiting);
     waiting.answer(
         refused(
             Refusal.Reason.DEADLINE,
@@ -337,46 +339,10 @@ public final class GroupCommitQueue implements AutoCloseable {
     return true;
   }
 
-  private void dequeued(Waiting waiting) {
-    queuedBytes -= waiting.bytes();
-    awaited -= waiting.isCleanUp() ? 0 : 1;
-    empty -= waiting.isEmpty() ? 1 : 0;
-  }
-
-  private void fill(List<Waiting> group) {
-    int bytes = 0;
-    while (!queue.isEmpty() && fits(group, bytes, queue.getFirst())) {
-      Waiting next = queue.removeFirst();
-      if (!refuseIfPastDeadline(next)) {
-        dequeued(next);
-        bytes += next.bytes();
-        group.add(next);
-      }
-    }
-    if (empty > 0 && !goesAlone(group.getFirst().command())) {
-      List<Waiting> joining = queue.stream().filter(Waiting::isEmpty).toList();
-      queue.removeIf(Waiting::isEmpty);
-      joining.forEach(this::dequeued);
-      group.addAll(joining);
-    }
-  }
-
-  private static boolean fits(List<Waiting> group, int bytes, Waiting next) {
-    return group.isEmpty()
-        || (group.size() < COMMANDS_PER_ENTRY_MAX
-            && bytes + next.bytes() <= ENTRY_BYTES_TARGET
-            && !goesAlone(next.command())
-            && !goesAlone(group.getFirst().command()));
-  }
-
-  private static boolean goesAlone(Command command) {
-    return command instanceof Command.Split || command instanceof Command.Install;
-  }
-
-  private void propose(List<Waiting> group) {
+  private void propose(List<QueuedCommand> group) {
     RaftMeters.ENTRY_COMMANDS.record(group.size());
     var _ =
-        outcomes(group.stream().map(Waiting::command).toList())
+        outcomes(group.stream().map(QueuedCommand::command).toList())
             .whenComplete((outcomes, error) -> {
               applied(group);
               BatchingScope.of(() -> {
@@ -402,10 +368,10 @@ public final class GroupCommitQueue implements AutoCloseable {
             .formatted(shard, RatisFailures.message(error)));
   }
 
-  private void applied(List<Waiting> group) {
+  private void applied(List<QueuedCommand> group) {
     int commands = 0;
     double steps = 0;
-    for (Waiting waiting : group) {
+    for (QueuedCommand waiting : group) {
       steps += waiting.isStepAcrossShards() ? 1 : 0;
       commands += waiting.isCleanUp() ? 0 : 1;
     }
@@ -414,10 +380,10 @@ public final class GroupCommitQueue implements AutoCloseable {
       isBusy = false;
       underWay = List.of();
       appliedAtNanos = System.nanoTime();
-      int expected = Math.min(COMMANDS_PER_ENTRY_MAX, commands + awaited);
+      int expected = Math.min(CommandBacklog.COMMANDS_PER_ENTRY_MAX, commands + queue.awaited());
       delay.applied(expected, steps / Math.max(1, commands), proposedAtNanos, appliedAtNanos);
       idle.signalAll();
-      if (!queue.isEmpty()) { // else the next command wakes the queue
+      if (queue.first() != null) { // else the next command wakes the queue
         changed.signal();
       }
     } finally {
@@ -458,6 +424,7 @@ public final class GroupCommitQueue implements AutoCloseable {
     lock.lock();
     try {
       pause.shorten(holder, longest, System.nanoTime());
+      changed.signal();
     } finally {
       lock.unlock();
     }
@@ -480,15 +447,12 @@ public final class GroupCommitQueue implements AutoCloseable {
   /// Refuses the queued commands. An entry that is in flight still gets its outcome.
   @Override
   public void close() {
-    List<Waiting> refused;
+    List<QueuedCommand> refused;
     lock.lock();
     try {
       closed = true;
-      refused = List.copyOf(queue);
-      queue.clear();
-      queuedBytes = 0;
-      awaited = 0;
-      empty = 0;
+      refused = queue.stream().toList();
+      queue.removeIf(_ -> true);
       changed.signal();
     } finally {
       lock.unlock();

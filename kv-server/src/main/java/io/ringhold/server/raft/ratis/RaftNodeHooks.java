@@ -15,6 +15,12 @@ public interface RaftNodeHooks {
     return Duration.ZERO;
   }
 
+  /// The interval between a shard's small log entries. It is 0 unless the node lacks processor
+  /// time.
+  default long entryIntervalNanos() {
+    return 0;
+  }
+
   /// Whether a comparison with this peer has shown that this node's disk was not rolled back. Until
   /// then the node neither answers that peer's Raft calls nor asks for its vote. Must not block.
   default boolean isClearedBy(String peerId) {

@@ -146,6 +146,7 @@ public final class Replica implements ShardReplica, LeaseHandover.Leader, LockWa
                 Math.max(
                     WriteBackpressure.nanos(store.pressure(), bytes),
                     flowControl.pauseNanos(bytes)),
+            common.entryIntervalNanos(),
             stateMachine.appenders()::hurry);
   }
 

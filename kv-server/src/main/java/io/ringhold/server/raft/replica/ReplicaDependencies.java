@@ -13,6 +13,7 @@ import io.ringhold.server.raft.reads.TermConfirmation;
 import io.ringhold.server.time.Timing;
 import io.ringhold.server.transfer.CheckpointProvider;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import org.apache.ratis.server.RaftServer;
@@ -27,6 +28,7 @@ public record ReplicaDependencies(
     LogDirectories logs,
     Timing timing,
     UnaryOperator<GroupCommitQueue.Proposer> proposers,
+    LongSupplier entryIntervalNanos,
     long logBytesForAbsentMax,
     RaftServer server,
     RaftPeerClient peers,

@@ -117,7 +117,6 @@ class StreamingPipelineTest {
 
   @Test
   void aHeldMessageKeepsTheContextOfItsCall() throws Exception {
-    batcher.setLedShards(2);
     batcher.measured(Duration.ofSeconds(1));
     call.write(puts(2, 0));
     Begun first = begun.take();
@@ -127,20 +126,16 @@ class StreamingPipelineTest {
     Begun held = begun.take();
     assertThat(held.caller().call().deadline().remainingNanos())
         .isGreaterThan(TimeUnit.MINUTES.toNanos(30));
-    held.answer();
-    begun.take().answer();
-    assertThat(numbers(call.read())).containsExactlyInAnyOrder(2, 3);
+    assertThat(numberOfAnswerTo(held)).isEqualTo(2);
     first.answer();
-    second.answer();
     assertThat(call.read().getBusy()).isTrue();
+    second.answer();
+    begun.take().answer();
   }
 
   @Test
   void aBusyNodeAnswersTheWritesOfAMessageTogether() throws Exception {
-    batcher.setLedShards(2);
-    batcher.measured(Duration.ofSeconds(1));
-    call.write(puts(2, 0));
-    begun.take().answer();
+    finishOneOfTwoWritesOnABusyNode();
     assertThat(timers.poll(1, TimeUnit.MINUTES)).isNotNull();
     begun.take().answer();
     assertThat(numbers(call.read())).containsExactly(0, 1);
@@ -148,10 +143,7 @@ class StreamingPipelineTest {
 
   @Test
   void aLateWriteHoldsUpTheOthersOnlyUntilTheTimerEnds() throws Exception {
-    batcher.setLedShards(2);
-    batcher.measured(Duration.ofSeconds(1));
-    call.write(puts(2, 0));
-    begun.take().answer();
+    finishOneOfTwoWritesOnABusyNode();
     timers.take().run();
     assertThat(numbers(call.read())).containsExactly(0);
     assertThat(numberOfAnswerTo(begun.take())).isEqualTo(1);
@@ -201,6 +193,13 @@ class StreamingPipelineTest {
   private int numberOfAnswerTo(Begun put) throws Exception {
     put.answer();
     return call.read().getResponses(0).getRequest();
+  }
+
+  private void finishOneOfTwoWritesOnABusyNode() throws Exception {
+    batcher.setLedShards(2);
+    batcher.measured(Duration.ofSeconds(1));
+    call.write(puts(2, 0));
+    begun.take().answer();
   }
 
   private static List<Integer> numbers(PipelineResponse message) {

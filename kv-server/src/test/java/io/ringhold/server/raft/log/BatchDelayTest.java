@@ -63,6 +63,14 @@ class BatchDelayTest {
   }
 
   @Test
+  void slowCommitsAreNotOverdueOnceTheyAreUsual() {
+    commit(50, 20, 120 * MS);
+    assertThat(delay.nanosUntilOverdue(200 * MS)).isPositive();
+    commit(50, 20, 5_000 * MS);
+    assertThat(delay.nanosUntilOverdue(501 * MS)).isNegative();
+  }
+
+  @Test
   void aBurstForSeveralShardsIsCompleteWithMostOfWhatTheyExpectTogether() {
     assertThat(BatchDelay.isBurstComplete(List.of(new Progress(1, 6), new Progress(8, 6))))
         .isTrue();

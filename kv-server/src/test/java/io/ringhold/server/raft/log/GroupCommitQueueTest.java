@@ -11,6 +11,7 @@ import io.ringhold.server.shard.Operation;
 import io.ringhold.server.shard.Outcome;
 import io.ringhold.server.shard.Receipt;
 import io.ringhold.server.shard.Refusal;
+import io.ringhold.server.time.BatchingScope;
 import io.ringhold.server.time.Deadline;
 import java.time.Duration;
 import java.time.Instant;
@@ -26,6 +27,8 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class GroupCommitQueueTest {
   private static final int IN_FLIGHT = 1;
@@ -39,11 +42,13 @@ class GroupCommitQueueTest {
 
   private final Semaphore overdue = new Semaphore(0);
   private final HeldLog log = new HeldLog();
+  private volatile Duration interval = Duration.ZERO;
   private final GroupCommitQueue queue =
       new GroupCommitQueue(
           7,
           commands -> log.propose(new LogEntry(NOW.toEpochMilli(), commands, true)),
           bytes -> bytes > PAUSING_BYTES ? TimeUnit.HOURS.toNanos(1) : 0,
+          () -> interval.toNanos(),
           overdue::release);
 
   /// A log that answers an entry when it is told to.
@@ -260,6 +265,53 @@ class GroupCommitQueueTest {
     var renewal = new Command.Renew(Bytes.utf8("lease"), 1);
     var _ = queue.submit(renewal, Deadline.in(Caller.TIMEOUT));
     assertThat(log.next().entry().commands()).containsExactly(command(2, 0), renewal);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"renewal", "many", "burst", "large", "deadline"})
+  void aStarvedNodeHoldsASmallEntryUntil(String event) throws Exception {
+    Proposed first = fillTheLane().getFirst();
+    submitAll(100, 60, 0);
+    first.apply();
+    Proposed second = log.next();
+    interval = Duration.ofHours(1);
+    second.apply();
+    submitPatiently(2, 1, 0);
+    assertThat(log.proposed.poll(50, TimeUnit.MILLISECONDS)).isNull();
+    int more = CommandBacklog.COMMANDS_WORTH_AN_ENTRY - 1;
+    switch (event) {
+      case "renewal" -> {
+        var _ = queue.submit(new Command.Renew(Bytes.utf8("lease"), 1), inADay());
+      }
+      case "many" -> submitPatiently(200, more, 0);
+      case "burst" -> BatchingScope.of(() -> submitPatiently(200, more, 0));
+      case "large" -> submitPatiently(200, 1, 200 * KIB);
+      default -> {
+        var _ = queue.submit(command(3, 0), Deadline.in(Duration.ofMillis(250)));
+      }
+    }
+    assertThat(log.next().entry().commands()).startsWith(command(2, 0));
+  }
+
+  @Test
+  void aStarvedNodeDoesNotHoldALoneWriter() throws Exception {
+    interval = Duration.ofHours(1);
+    for (int number = 0; number < 30; number++) {
+      submitPatiently(number, 1, 0);
+      Proposed entry = log.next();
+      assertThat(entry.numbers()).containsExactly(number);
+      entry.apply();
+    }
+  }
+
+  private void submitPatiently(int firstNumber, int count, int valueBytes) {
+    for (int number = firstNumber; number < firstNumber + count; number++) {
+      var _ = queue.submit(command(number, valueBytes), inADay());
+    }
+  }
+
+  private static Deadline inADay() {
+    return Deadline.in(Duration.ofDays(1));
   }
 
   private List<Proposed> fillTheLane() throws InterruptedException {

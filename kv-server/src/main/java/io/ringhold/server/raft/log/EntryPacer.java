@@ -1,0 +1,51 @@
+package io.ringhold.server.raft.log;
+
+import java.time.Duration;
+
+/// Sets the interval between the small log entries of each shard while a node is starved of
+/// processor time. One instance serves all shards of the node.
+///
+/// An entry costs about as much as forty writes, and runs on several threads of its shard. So many
+/// shards with small entries can take nearly all processor time from the few threads that serve
+/// clients. With an interval, writes wait in their shard's queue instead, and entries become fuller
+/// (ADR 54). A slow disk or network leaves the processors idle, and so causes no interval.
+public final class EntryPacer {
+  /// The queueing delay of requests above which the interval grows. A node that is merely busy
+  /// stays far below it, and would gain nothing: its writers are all in its shards' queues already.
+  private static final long STARVED_NANOS = Duration.ofMillis(50).toNanos();
+
+  /// The queueing delay below which the interval shrinks.
+  private static final long RELIEVED_NANOS = Duration.ofMillis(20).toNanos();
+
+  /// The queueing delay below which a node has processor time to spare. The interval then halves.
+  private static final long IDLE_NANOS = Duration.ofMillis(1).toNanos();
+
+  /// The most that one sample adds, so that a single stall does not cause the longest interval.
+  private static final long STEP_NANOS_MAX = Duration.ofMillis(40).toNanos();
+
+  /// The longest interval. It is well below the timeout of a client's attempt.
+  static final Duration INTERVAL_MAX = Duration.ofMillis(300);
+
+  private long previousWaitNanos;
+  private volatile long intervalNanos;
+
+  /// Takes a sample of the queueing delay; one thread does so about ten times a second. Only two
+  /// long samples in a row lengthen the interval, because a single one may be a burst of requests.
+  public void measured(Duration wait) {
+    long nanos = wait.toNanos();
+    long excess = Math.min(nanos, previousWaitNanos) - STARVED_NANOS;
+    previousWaitNanos = nanos;
+    long interval = intervalNanos;
+    if (excess > 0) {
+      interval = Math.min(INTERVAL_MAX.toNanos(), interval + Math.min(excess, STEP_NANOS_MAX));
+    } else if (nanos < RELIEVED_NANOS) {
+      interval -= interval / (nanos < IDLE_NANOS ? 2 : 8);
+    }
+    intervalNanos = interval < IDLE_NANOS ? 0 : interval;
+  }
+
+  /// Returns the time from the end of a shard's entry until it may propose another small one.
+  public long intervalNanos() {
+    return intervalNanos;
+  }
+}
