@@ -1,5 +1,7 @@
 package io.ringhold.bench;
 
+import io.ringhold.client.IndeterminateException;
+import io.ringhold.client.UnavailableException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -50,10 +52,27 @@ record Rounds(
       var writes = new ArrayList<Future<?>>();
       for (int i = 0; i < count; i++) {
         int number = i;
-        writes.add(writers.submit(() -> put.accept(number)));
+        writes.add(writers.submit(() -> retrying(() -> put.accept(number))));
       }
       for (var write : writes) {
         write.get();
+      }
+    }
+  }
+
+  /// Repeats a put that has timed out, and says so. New servers share the machine with the
+  /// compilers of those before them, so their first puts can take longer than a client's deadline.
+  private static void retrying(Runnable put) {
+    long end = System.nanoTime() + Cluster.TIMEOUT.toNanos();
+    while (true) {
+      try {
+        put.run();
+        return;
+      } catch (IndeterminateException | UnavailableException e) {
+        if (end - System.nanoTime() < 0) {
+          throw e;
+        }
+        System.err.println("bench: a put before the rounds is repeated: " + e.getMessage());
       }
     }
   }

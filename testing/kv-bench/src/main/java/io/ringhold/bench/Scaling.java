@@ -127,12 +127,7 @@ final class Scaling {
         new RingholdCluster(
             name, checkout, new RingholdCluster.Setup(founders, nodes, shards, flags), servers);
     cluster.awaitWhole();
-    // Up to 18 processes share the machine, and half of them have just started. So the first puts
-    // can take longer than the default deadline.
-    var longDeadline = cluster.options().withDeadline(Cluster.TIMEOUT);
-    try (var filling = new Subject(name, new RingholdStore(longDeadline), List.of())) {
-      Rounds.fill(filling, settings.records());
-    }
+    Rounds.fill(cluster.subject(), settings.records());
     cluster.grow();
     return cluster;
   }
