@@ -10,9 +10,12 @@ import java.time.Duration;
 /// clients. With an interval, writes wait in their shard's queue instead, and entries become fuller
 /// (ADR 54). A slow disk or network leaves the processors idle, and so causes no interval.
 public final class EntryPacer {
-  /// The queueing delay of requests above which the interval grows. A node that is merely busy
+  /// The queueing delay of requests above which an interval begins. A node that is merely busy
   /// stays far below it, and would gain nothing: its writers are all in its shards' queues already.
-  private static final long STARVED_NANOS = Duration.ofMillis(50).toNanos();
+  private static final long STARVED_NANOS = Duration.ofMillis(150).toNanos();
+
+  /// The queueing delay above which an interval that has begun grows further.
+  private static final long STILL_STARVED_NANOS = Duration.ofMillis(50).toNanos();
 
   /// The queueing delay below which the interval shrinks.
   private static final long RELIEVED_NANOS = Duration.ofMillis(20).toNanos();
@@ -20,8 +23,8 @@ public final class EntryPacer {
   /// The queueing delay below which a node has processor time to spare. The interval then halves.
   private static final long IDLE_NANOS = Duration.ofMillis(1).toNanos();
 
-  /// The most that one sample adds, so that a single stall does not cause the longest interval.
-  private static final long STEP_NANOS_MAX = Duration.ofMillis(40).toNanos();
+  /// What a long sample adds. It is small, so that a single stall does not cause a long interval.
+  private static final long STEP_NANOS = Duration.ofMillis(40).toNanos();
 
   /// The longest interval. It is well below the timeout of a client's attempt.
   static final Duration INTERVAL_MAX = Duration.ofMillis(300);
@@ -33,15 +36,15 @@ public final class EntryPacer {
   /// long samples in a row lengthen the interval, because a single one may be a burst of requests.
   public void measured(Duration wait) {
     long nanos = wait.toNanos();
-    long excess = Math.min(nanos, previousWaitNanos) - STARVED_NANOS;
+    long lastingNanos = Math.min(nanos, previousWaitNanos);
     previousWaitNanos = nanos;
     long interval = intervalNanos;
-    if (excess > 0) {
-      interval = Math.min(INTERVAL_MAX.toNanos(), interval + Math.min(excess, STEP_NANOS_MAX));
+    if (lastingNanos > (interval == 0 ? STARVED_NANOS : STILL_STARVED_NANOS)) {
+      interval = Math.min(INTERVAL_MAX.toNanos(), interval + STEP_NANOS);
     } else if (nanos < RELIEVED_NANOS) {
       interval -= interval / (nanos < IDLE_NANOS ? 2 : 8);
     }
-    intervalNanos = interval < IDLE_NANOS ? 0 : interval;
+    intervalNanos = interval < STEP_NANOS / 2 ? 0 : interval;
   }
 
   /// Returns the time from the end of a shard's entry until it may propose another small one.

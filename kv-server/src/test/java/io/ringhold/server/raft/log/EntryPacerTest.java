@@ -10,7 +10,7 @@ class EntryPacerTest {
 
   @Test
   void aNodeThatIsIdleOrMerelyBusyHasNoInterval() {
-    assertThat(intervalAfter(0, 0, 10, 45, 45, 45, 3)).isZero();
+    assertThat(intervalAfter(0, 0, 10, 140, 140, 140)).isZero();
   }
 
   @Test
@@ -20,7 +20,7 @@ class EntryPacerTest {
 
   @Test
   void theIntervalGrowsWhileRequestsWaitLongAndHasALimit() {
-    assertThat(intervalAfter(90, 90)).hasMillis(40);
+    assertThat(intervalAfter(200, 200)).hasMillis(40);
     assertThat(intervalAfter(90)).hasMillis(80);
     assertThat(intervalAfter(5_000, 5_000)).hasMillis(160);
     assertThat(intervalAfter(90, 90, 90, 90)).isEqualTo(EntryPacer.INTERVAL_MAX);
@@ -28,15 +28,15 @@ class EntryPacerTest {
 
   @Test
   void theIntervalStaysWhileItKeepsTheWaitsShorter() {
-    assertThat(intervalAfter(90, 90, 90, 30, 40, 25)).hasMillis(80);
+    assertThat(intervalAfter(200, 200, 90, 30, 40, 25)).hasMillis(80);
     assertThat(intervalAfter(10)).hasMillis(70);
   }
 
   @Test
-  void theIntervalEndsWithinASecondOfIdleProcessors() {
-    assertThat(intervalAfter(90, 90, 90, 90, 90, 90, 90, 90, 90))
+  void theIntervalEndsWithinHalfASecondOfIdleProcessors() {
+    assertThat(intervalAfter(200, 200, 90, 90, 90, 90, 90, 90, 90))
         .isEqualTo(EntryPacer.INTERVAL_MAX);
-    assertThat(intervalAfter(new int[10])).isZero();
+    assertThat(intervalAfter(new int[5])).isZero();
   }
 
   private Duration intervalAfter(int... waitsMillis) {
