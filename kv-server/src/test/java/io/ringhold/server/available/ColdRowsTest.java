@@ -55,11 +55,13 @@ class ColdRowsTest {
   /// The values fill a memtable three times, so the first ones have been flushed by the end.
   private static final int KEYS = 52;
 
+  private static final int IN_LAST_FLUSH = 40;
   private static final int VALUE_BYTES = 512 << 10;
 
   private final CompletableFuture<Boolean> disk = new CompletableFuture<>();
   private final Set<Thread> stalled = ConcurrentHashMap.newKeySet();
   private volatile boolean stalls;
+  private volatile boolean hasReadValue;
   private AvailableNode node;
   private AvailableNode.Call call;
 
@@ -109,17 +111,24 @@ class ColdRowsTest {
     for (int number = -1; number < KEYS; number++) {
       assertThat(write(number).join()).isInstanceOf(Outcome.Done.class);
     }
+    // A scan seeks in every table, so the loop would read one that appears after the prefetch.
+    hasReadValue = false;
+    await()
+        .atMost(TIMEOUT)
+        .until(
+            () -> has(node.read(call, key(IN_LAST_FLUSH)).join(), IN_LAST_FLUSH) && hasReadValue);
     stalls = true;
   }
 
-  /// Stalls only the reads of values, because a flush can add a table to open at any time.
+  /// Stalls only the reads of values, because the first use of a table also reads its index.
   private void onRead(int bytes) {
     String thread = Thread.currentThread().getName();
-    if (stalls
-        && bytes >= VALUE_BYTES
-        && (thread.equals("available") || thread.equals("ringhold-read"))) {
-      stalled.add(Thread.currentThread());
-      disk.join();
+    if (bytes >= VALUE_BYTES && (thread.equals("available") || thread.equals("ringhold-read"))) {
+      hasReadValue = true;
+      if (stalls) {
+        stalled.add(Thread.currentThread());
+        disk.join();
+      }
     }
   }
 
