@@ -10,12 +10,12 @@ import java.util.Set;
 ///
 /// With one leader, a client sends the requests for all of these shards in one call, their reads
 /// share a confirmation, and transactions among them stay on one node. So they get one leader when
-/// their requests take a good part of the processors, and several again when that node lacks
-/// processor time or waits for its disk (ADR 52). Only one thread at a time may use this class.
+/// they are under load, and several again when that node lacks processor time or waits for its disk
+/// (ADR 52). Only one thread at a time may use this class.
 public final class SharedLeaderPolicy {
-  /// The fewest requests in a second for which shards get one leader. Nodes that are busy with
-  /// fewer have other work, such as compactions, which one leader would not lessen.
-  private static final int REQUESTS_PER_SECOND = 100;
+  /// The fewest requests in a second for which shards get one leader. Busy nodes with fewer
+  /// requests have other work, such as compactions, which one leader would not lessen.
+  private static final int REQUESTS_PER_SECOND = 250;
 
   /// The mean processor utilization of their nodes from which shards get one leader. Below that
   /// there is little to save, and a node that fails interrupts fewer shards if leaders are spread.

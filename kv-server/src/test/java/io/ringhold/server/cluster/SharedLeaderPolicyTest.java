@@ -55,7 +55,7 @@ class SharedLeaderPolicyTest {
 
   @Test
   void slowNodesGetOneLeaderAtALowRate() {
-    writesPerSecond = 10;
+    writesPerSecond = 25;
     assertThat(leadersAfter(2)).hasSize(1);
   }
 
@@ -69,7 +69,7 @@ class SharedLeaderPolicyTest {
   @Test
   void leadersStaySpreadWhereOneWouldNotHelp() {
     Map.<String, Consumer<SharedLeaderPolicyTest>>of(
-            "few requests", test -> test.writesPerSecond = 8,
+            "few requests", test -> test.writesPerSecond = 20,
             "nearly idle nodes",
                 test -> {
                   test.leaderShare = 0.15;

@@ -38,12 +38,12 @@ record Rounds(
     forEach(
         records.count(),
         number ->
-            subject.store().put(records.key(number), records.value(ThreadLocalRandom.current())));
+            putUntilDone(subject, records.key(number), records.value(ThreadLocalRandom.current())));
   }
 
   void openAccounts(Subject subject) throws InterruptedException, ExecutionException {
     byte[] balance = Accounts.value(Accounts.OPENING_BALANCE);
-    forEach(Accounts.COUNT, number -> subject.store().put(Accounts.key(number), balance));
+    forEach(Accounts.COUNT, number -> putUntilDone(subject, Accounts.key(number), balance));
   }
 
   static void forEach(int count, IntConsumer put) throws InterruptedException, ExecutionException {
@@ -52,7 +52,7 @@ record Rounds(
       var writes = new ArrayList<Future<?>>();
       for (int i = 0; i < count; i++) {
         int number = i;
-        writes.add(writers.submit(() -> retrying(() -> put.accept(number))));
+        writes.add(writers.submit(() -> put.accept(number)));
       }
       for (var write : writes) {
         write.get();
@@ -62,11 +62,11 @@ record Rounds(
 
   /// Repeats a put that has timed out, and says so. New servers share the machine with the
   /// compilers of those before them, so their first puts can take longer than a client's deadline.
-  private static void retrying(Runnable put) {
+  private static void putUntilDone(Subject subject, byte[] key, byte[] value) {
     long end = System.nanoTime() + Cluster.TIMEOUT.toNanos();
     while (true) {
       try {
-        put.run();
+        subject.store().put(key, value);
         return;
       } catch (IndeterminateException | UnavailableException e) {
         if (end - System.nanoTime() < 0) {

@@ -13,6 +13,7 @@ import io.ringhold.api.v1.KvGrpc;
 import io.ringhold.api.v1.PutRequest;
 import io.ringhold.client.KvException;
 import io.ringhold.fixtures.Soak;
+import io.ringhold.tooling.connection.EpochRetry;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -38,7 +39,20 @@ class EdgeLoadIT {
   @Test
   void twoHundredFiftySixOutstandingCallsOnOneConnectionGetNoErrorOfAnyKind() throws Exception {
     ProcessCluster cluster = clusters.sharedThree();
-    awaitPreferredLeaders(cluster);
+    try (var client = cluster.client()) {
+      // While moves are paused, this load does not give the shards one leader.
+      EpochRetry.change(client.admin(), client.admin()::pauseMoves);
+      try {
+        awaitPreferredLeaders(cluster);
+        load(cluster);
+      } finally {
+        EpochRetry.change(client.admin(), client.admin()::resumeMoves);
+      }
+    }
+    assertThat(errors).isEmpty();
+  }
+
+  private void load(ProcessCluster cluster) throws Exception {
     ManagedChannel connection =
         ManagedChannelBuilder.forTarget(cluster.endpoints().getFirst()).usePlaintext().build();
     var stub = KvGrpc.newBlockingStub(connection);
@@ -58,7 +72,6 @@ class EdgeLoadIT {
     System.out.printf(
         "EdgeLoadIT: %d calls in %s, errors: %s%n",
         CALLS, Duration.ofNanos(System.nanoTime() - began), errors);
-    assertThat(errors).isEmpty();
   }
 
   /// A leadership that moves is an error that a bare stub may see.

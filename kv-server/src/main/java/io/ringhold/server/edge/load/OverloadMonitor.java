@@ -29,7 +29,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// Measures how long calls queue between the event loop and a virtual thread. The delay drives
-/// [AdaptiveConcurrencyLimiter], [MessageBatcher] and the check that the node can serve.
+/// [AdaptiveConcurrencyLimiter], [MessageBatcher], `EntryPacer` and the check that the node can
+/// serve.
 @Singleton
 public class OverloadMonitor implements ServerBuilderCustomizer<VertxServerBuilder> {
   private static final long PERIOD_MS = 100;

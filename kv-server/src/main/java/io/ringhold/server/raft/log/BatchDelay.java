@@ -24,14 +24,14 @@ final class BatchDelay {
 
   private static final double USUAL_SHARE_AWAITED = 0.75;
 
-  /// A commit counts with its whole time up to this, or up to four times the recent ones.
+  /// The moving average counts a commit as at most this long, or as four times the average.
   private static final long USUAL_COMMIT_NANOS_MAX = 2 * TOTAL_NANOS_MAX;
 
   /// An entry is overdue after this time at the latest.
   private static final long OVERDUE_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(500);
 
-  /// A shard has several writers if its entries expect more commands than this, on average.
-  private static final double LONE_WRITER = 1.5;
+  /// A shard has a lone writer after this many entries in a row that served only one.
+  private static final int ENTRIES_OF_LONE_WRITER = 3;
 
   /// How many commands a shard has for its next entry, and how many it expects.
   record Progress(int commands, int expected) {}
@@ -39,6 +39,7 @@ final class BatchDelay {
   private long commitNanos;
   private long appliedAtNanos;
   private int expected;
+  private int loneEntries = ENTRIES_OF_LONE_WRITER;
   private double meanExpected;
   private double meanStepShare;
 
@@ -46,6 +47,7 @@ final class BatchDelay {
   /// @param stepShare the fraction of its commands that belong to transactions across shards
   void applied(int expected, double stepShare, long proposedAtNanos, long nowNanos) {
     meanExpected += (expected - meanExpected) / SMOOTHING;
+    loneEntries = expected > 1 ? 0 : Math.min(loneEntries + 1, ENTRIES_OF_LONE_WRITER);
     meanStepShare += (stepShare - meanStepShare) / SMOOTHING;
     this.expected =
         isMostlySteps() && expected > 1 ? (int) (meanExpected * USUAL_SHARE_AWAITED) : expected;
@@ -92,7 +94,7 @@ final class BatchDelay {
   }
 
   boolean hasSeveralWriters() {
-    return meanExpected > LONE_WRITER;
+    return loneEntries < ENTRIES_OF_LONE_WRITER;
   }
 
   /// Returns how much longer the next entry waits for more commands, or 0 when it is due.

@@ -15,7 +15,7 @@ final class CommandBacklog {
   static final long BYTES_MAX = 16 * 1024 * 1024;
   private static final int ENTRY_BYTES_TARGET = 512 * 1024;
 
-  /// With this many commands or bytes, an entry's fixed cost is no longer most of its cost.
+  /// With this many commands or bytes, an entry's contents cost about as much as the entry itself.
   static final int COMMANDS_WORTH_AN_ENTRY = 32;
 
   private static final int BYTES_WORTH_AN_ENTRY = 128 * 1024;

@@ -5,8 +5,8 @@ import java.time.Duration;
 /// Sets the interval between the small log entries of each shard while a node is starved of
 /// processor time. One instance serves all shards of the node.
 ///
-/// An entry costs about as much as forty writes, and runs on several threads of its shard. So many
-/// shards with small entries can take nearly all processor time from the few threads that serve
+/// An entry costs as much processor time as dozens of writes, and runs on several threads of its
+/// shard. Many shards with small entries can therefore crowd out the few threads that serve
 /// clients. With an interval, writes wait in their shard's queue instead, and entries become fuller
 /// (ADR 54). A slow disk or network leaves the processors idle, and so causes no interval.
 public final class EntryPacer {
@@ -23,7 +23,7 @@ public final class EntryPacer {
   /// The queueing delay below which a node has processor time to spare. The interval then halves.
   private static final long IDLE_NANOS = Duration.ofMillis(1).toNanos();
 
-  /// What a long sample adds. It is small, so that a single stall does not cause a long interval.
+  /// What a long sample adds. It is small, so that a short stall causes only a short interval.
   private static final long STEP_NANOS = Duration.ofMillis(40).toNanos();
 
   /// The longest interval. It is well below the timeout of a client's attempt.

@@ -40,7 +40,8 @@ public final class GroupCommitQueue implements AutoCloseable {
   /// How long a finished transaction's clean-up command waits to share a log entry with others.
   private static final long CLEAN_UP_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
-  /// The interval of a starved node ends this long before a deadline, to leave time for the commit.
+  /// The interval of a starved node ends at least this long before a deadline, so the commit has
+  /// time.
   private static final long URGENT_WITHIN_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
   private static final Consumer<Set<GroupCommitQueue>> WAKE_AFTER_BURST = GroupCommitQueue::wakeAll;
@@ -71,10 +72,10 @@ public final class GroupCommitQueue implements AutoCloseable {
   private long proposedAtNanos;
   private boolean closed;
 
-  /// When to check for passed deadlines next. No command's deadline is more than a poll earlier.
+  /// When to check for passed deadlines next: at most [#POLL_NANOS] after the earliest one.
   private long deadlinesDueAtNanos = System.nanoTime();
 
-  /// The [#endOfInterval] that the queue's thread last waited for.
+  /// The [#endOfInterval] that the queue's thread has last computed.
   private long pacedUntilNanos = System.nanoTime();
 
   /// The time before which backpressure holds back the next entry.
@@ -169,9 +170,9 @@ public final class GroupCommitQueue implements AutoCloseable {
     if (queue.awaited() <= 1) {
       return true;
     }
-    return pacedUntilNanos - added.sinceNanos() > 0
-        ? endOfInterval() - pacedUntilNanos < 0
-        : delay.isFull(queue.awaited());
+    boolean isPaced =
+        pacedUntilNanos - added.sinceNanos() > 0 && pacedUntilNanos - appliedAtNanos > 0;
+    return isPaced ? endOfInterval() - pacedUntilNanos < 0 : delay.isFull(queue.awaited());
   }
 
   /// Wakes the idle queues that one burst has given their first command, or has filled.
@@ -297,7 +298,8 @@ public final class GroupCommitQueue implements AutoCloseable {
     if (queue.isWorthAnEntry() || !delay.hasSeveralWriters()) {
       return appliedAtNanos;
     }
-    long untilUrgent = queue.earliestDeadlineNanos() - URGENT_WITHIN_NANOS - appliedAtNanos;
+    long forCommit = Math.max(URGENT_WITHIN_NANOS, delay.nanosUntilOverdue(0));
+    long untilUrgent = queue.earliestDeadlineNanos() - forCommit - appliedAtNanos;
     return appliedAtNanos + Math.min(interval.getAsLong(), untilUrgent);
   }
 

@@ -71,6 +71,15 @@ class BatchDelayTest {
   }
 
   @Test
+  void aWriterCountsAsLoneSoonAfterTheOthersHaveLeft() {
+    commit(50, 20, MS);
+    commit(2, 1, MS);
+    assertThat(delay.hasSeveralWriters()).isTrue();
+    commit(1, 1, MS);
+    assertThat(delay.hasSeveralWriters()).isFalse();
+  }
+
+  @Test
   void aBurstForSeveralShardsIsCompleteWithMostOfWhatTheyExpectTogether() {
     assertThat(BatchDelay.isBurstComplete(List.of(new Progress(1, 6), new Progress(8, 6))))
         .isTrue();
