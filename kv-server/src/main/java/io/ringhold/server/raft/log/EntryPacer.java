@@ -1,6 +1,7 @@
 package io.ringhold.server.raft.log;
 
 import java.time.Duration;
+import java.util.function.IntSupplier;
 
 /// Sets the interval between the small log entries of each shard while a node is starved of
 /// processor time. One instance serves all shards of the node.
@@ -29,8 +30,18 @@ public final class EntryPacer {
   /// The longest interval. It is well below the timeout of a client's attempt.
   static final Duration INTERVAL_MAX = Duration.ofMillis(300);
 
+  /// The longest interval for each shard that the node leads beyond its first. A single shard
+  /// crowds out nothing, so its writers would only lose time.
+  private static final Duration INTERVAL_PER_SHARD_MAX = Duration.ofMillis(100);
+
+  private final IntSupplier ledShards;
   private long previousWaitNanos;
   private volatile long intervalNanos;
+
+  /// @param ledShards returns the number of shards that the node leads
+  public EntryPacer(IntSupplier ledShards) {
+    this.ledShards = ledShards;
+  }
 
   /// Takes a sample of the queueing delay; one thread does so about ten times a second. Only two
   /// long samples in a row lengthen the interval, because a single one may be a burst of requests.
@@ -40,7 +51,8 @@ public final class EntryPacer {
     previousWaitNanos = nanos;
     long interval = intervalNanos;
     if (lastingNanos > (interval == 0 ? STARVED_NANOS : STILL_STARVED_NANOS)) {
-      interval = Math.min(INTERVAL_MAX.toNanos(), interval + STEP_NANOS);
+      long longest = INTERVAL_PER_SHARD_MAX.toNanos() * (ledShards.getAsInt() - 1);
+      interval = Math.min(Math.min(longest, INTERVAL_MAX.toNanos()), interval + STEP_NANOS);
     } else if (nanos < RELIEVED_NANOS) {
       interval -= interval / (nanos < IDLE_NANOS ? 2 : 8);
     }

@@ -6,7 +6,8 @@ import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
 class EntryPacerTest {
-  private final EntryPacer pacer = new EntryPacer();
+  private int ledShards = 12;
+  private final EntryPacer pacer = new EntryPacer(() -> ledShards);
 
   @Test
   void aNodeThatIsIdleOrMerelyBusyHasNoInterval() {
@@ -24,6 +25,14 @@ class EntryPacerTest {
     assertThat(intervalAfter(90)).hasMillis(80);
     assertThat(intervalAfter(5_000, 5_000)).hasMillis(160);
     assertThat(intervalAfter(90, 90, 90, 90)).isEqualTo(EntryPacer.INTERVAL_MAX);
+  }
+
+  @Test
+  void aNodeThatLeadsFewShardsHasAShorterIntervalOrNone() {
+    ledShards = 2;
+    assertThat(intervalAfter(200, 200, 200, 200, 200)).hasMillis(100);
+    ledShards = 1;
+    assertThat(intervalAfter(200, 200, 200)).isZero();
   }
 
   @Test
