@@ -40,8 +40,7 @@ public final class GroupCommitQueue implements AutoCloseable {
   /// How long a finished transaction's clean-up command waits to share a log entry with others.
   private static final long CLEAN_UP_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
-  /// The interval of a starved node ends at least this long before a deadline, so the commit has
-  /// time.
+  /// A starved node proposes a write at least this long before its deadline.
   private static final long URGENT_WITHIN_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
   private static final Consumer<Set<GroupCommitQueue>> WAKE_AFTER_BURST = GroupCommitQueue::wakeAll;
@@ -95,10 +94,10 @@ public final class GroupCommitQueue implements AutoCloseable {
       IntToLongFunction backpressure,
       LongSupplier interval,
       Runnable whileOverdue) {
-    this.interval = interval;
     this.shard = shard;
     this.log = log;
     this.backpressure = backpressure;
+    this.interval = interval;
     this.whileOverdue = whileOverdue;
     // A virtual thread would queue behind the threads of all the writes that wait for it.
     Thread.ofPlatform().daemon().name("group-commit-" + shard).start(this::run);
@@ -265,7 +264,7 @@ public final class GroupCommitQueue implements AutoCloseable {
   /// Returns how many nanoseconds to wait before the next entry, or 0 when it is due.
   private long untilNext() {
     if (isBusy) {
-      // Each poll costs a thread switch, so the first one waits until the entry is overdue.
+      // Each wake-up costs a thread switch, so the first one waits until the entry is overdue.
       return Math.max(POLL_NANOS, nanosUntilOverdue());
     }
     if (!(queue.first() instanceof QueuedCommand first)) {

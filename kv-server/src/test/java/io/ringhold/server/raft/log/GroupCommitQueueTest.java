@@ -297,10 +297,9 @@ class GroupCommitQueueTest {
   void aStarvedNodeDoesNotHoldALoneWriter() throws Exception {
     interval = Duration.ofHours(1);
     for (int number = 0; number < 30; number++) {
-      submitPatiently(number, 1, 0);
-      Proposed entry = log.next();
-      assertThat(entry.numbers()).containsExactly(number);
-      entry.apply();
+      var outcome = queue.submit(command(number, 0), inADay());
+      log.next().apply();
+      assertThat(outcome.get()).isEqualTo(applied(number));
     }
   }
 
