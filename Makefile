@@ -150,7 +150,7 @@ bench-storage:
 performance:
 	@python3 tools/performance/measure.py $(PERFORMANCE)
 
-# make image TAG=0.2.0 IMAGES=kv-server
+# make image TAG=0.3.0 IMAGES=kv-server
 TAG ?= dev
 image:
 	@deploy/images/build $(TAG) $(IMAGES)

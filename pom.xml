@@ -4,7 +4,7 @@
 
   <groupId>io.ringhold</groupId>
   <artifactId>ringhold</artifactId>
-  <version>0.2.0</version>
+  <version>0.3.0</version>
   <packaging>pom</packaging>
   <name>Ringhold</name>
   <description>A strongly consistent, sharded key-value store that lives in Kubernetes.</description>

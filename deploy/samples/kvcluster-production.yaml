@@ -5,7 +5,7 @@ kind: KvCluster
 metadata:
   name: orders
 spec:
-  version: "0.2.0"
+  version: "0.3.0"
   replicas: 5
   replicationFactor: 3
   shards: 2 # enough for every node to hold data from the start

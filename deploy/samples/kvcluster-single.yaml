@@ -4,7 +4,7 @@ kind: KvCluster
 metadata:
   name: scratch
 spec:
-  version: "0.2.0"
+  version: "0.3.0"
   replicas: 1
   replicationFactor: 1
   shards: 1

@@ -4,7 +4,7 @@ kind: KvCluster
 metadata:
   name: orders
 spec:
-  version: "0.2.0"
+  version: "0.3.0"
   replicas: 3
   resources:
     requests: {cpu: 500m, memory: 768Mi} # GKE Autopilot demands 500m of pods that must be on different machines

@@ -21,7 +21,7 @@ spec:
         seccompProfile: {type: RuntimeDefault}
       containers:
       - name: kv
-        image: ringhold/kv-server:0.2.0
+        image: ringhold/kv-server:0.3.0
         securityContext:
           allowPrivilegeEscalation: false
           readOnlyRootFilesystem: true

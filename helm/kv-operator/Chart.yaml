@@ -2,8 +2,8 @@ apiVersion: v2
 name: kv-operator
 description: Creates, scales, rebalances, upgrades and repairs Ringhold clusters, each described by one KvCluster.
 type: application
-version: 0.2.0
-appVersion: "0.2.0"
+version: 0.3.0
+appVersion: "0.3.0"
 kubeVersion: ">=1.30.0-0"
 keywords: [key-value, database, raft, operator]
 maintainers:
@@ -15,8 +15,8 @@ annotations:
   artifacthub.io/prerelease: "true"
   artifacthub.io/category: database
   artifacthub.io/images: |
-    - {name: kv-operator, image: "ringhold/kv-operator:0.2.0"}
-    - {name: kv-server, image: "ringhold/kv-server:0.2.0"}
+    - {name: kv-operator, image: "ringhold/kv-operator:0.3.0"}
+    - {name: kv-server, image: "ringhold/kv-server:0.3.0"}
   artifacthub.io/crds: |
     - kind: KvCluster
       version: v1alpha1
@@ -32,6 +32,6 @@ annotations:
     - apiVersion: ringhold.io/v1alpha1
       kind: KvCluster
       metadata: {name: orders}
-      spec: {version: "0.2.0", replicas: 3, storage: {size: 10Gi}}
+      spec: {version: "0.3.0", replicas: 3, storage: {size: 10Gi}}
   artifacthub.io/changes: |
     - {kind: added, description: First chart}

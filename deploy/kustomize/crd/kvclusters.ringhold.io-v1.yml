@@ -2822,7 +2822,7 @@ spec:
                 - message: "topology.minZones needs topology.zones: Required"
                   rule: "!has(self.minZones) || self.zones == 'Required'"
               version:
-                description: "Tag of the server's image, for example 0.2.0. If you change it, the members are restarted one by one. Members that are not ready go first. A ready member is restarted only while all replicas are running and up to date. A version that is too old for the data does not start."
+                description: "Tag of the server's image, for example 0.3.0. If you change it, the members are restarted one by one. Members that are not ready go first. A ready member is restarted only while all replicas are running and up to date. A version that is too old for the data does not start."
                 maxLength: 128
                 pattern: "^[A-Za-z0-9_][-._A-Za-z0-9]{0,127}$"
                 type: "string"

@@ -35,7 +35,7 @@ spec:
         seccompProfile: {type: RuntimeDefault}
       containers:
       - name: kv-operator
-        image: ringhold/kv-operator:0.2.0
+        image: ringhold/kv-operator:0.3.0
         imagePullPolicy: IfNotPresent
         securityContext:
           allowPrivilegeEscalation: false

@@ -1,7 +1,7 @@
 name: orders
 labels: {team: shop}
 spec:
-  version: "0.2.0"
+  version: "0.3.0"
   image: {pullSecrets: [registry]}
   replicas: 5
   shards: 5

@@ -58,7 +58,7 @@ public final class KvClusterSpec {
   // everywhere but where `@Nullable` says otherwise. A new field gets no default: the API server
   // would add it to every resource, and a released operator cannot read a field that it lacks.
 
-  /// Tag of the server's image, for example 0.2.0. If you change it, the members are restarted one
+  /// Tag of the server's image, for example 0.3.0. If you change it, the members are restarted one
   /// by one. Members that are not ready go first. A ready member is restarted only while all
   /// replicas are running and up to date. A version that is too old for the data does not start.
   @Required
