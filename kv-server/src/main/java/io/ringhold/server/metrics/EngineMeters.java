@@ -24,7 +24,7 @@ public final class EngineMeters implements EngineListener {
             .register(registry);
     this.compactions =
         Timer.builder("ringhold.storage.compaction")
-            .description("Merges of tables into the level below, and moves.")
+            .description("Merges and moves of tables.")
             .register(registry);
     this.failures =
         Counter.builder("ringhold.storage.failures")

@@ -34,6 +34,10 @@ public final class Engine implements AutoCloseable {
   /// rest is for the node's other engine, its connections and its logs.
   private static final int OPEN_FILES_SHARE = 4;
 
+  /// The most SSTable files that stay open, however high the process's limit is. So the open files
+  /// of a node do not grow with its data. Opening one again costs less than one read of the disk.
+  private static final long OPEN_FILES_MAX = 256;
+
   private static final Pattern SHARD_NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,99}");
 
   private final FileSystem files;
@@ -68,7 +72,7 @@ public final class Engine implements AutoCloseable {
     cache = new BlockCache(options.blockCacheBytes());
     tableCache =
         new TableCache(
-            files.openFilesMax() / OPEN_FILES_SHARE,
+            Math.min(OPEN_FILES_MAX, files.openFilesMax() / OPEN_FILES_SHARE),
             Math.max(TABLE_CACHE_BYTES_MIN, options.blockCacheBytes() / 2));
     writeRate =
         new WriteRateLimiter(options.bytesPerSecond(), System::nanoTime, LockSupport::parkNanos);
@@ -261,6 +265,12 @@ public final class Engine implements AutoCloseable {
 
   int levelZeroTablesMost() {
     return shards.values().stream().mapToInt(Shard::levelZeroTables).max().orElse(0);
+  }
+
+  /// Returns the size at which the blocks of a new table end, which depends on all shards' tables.
+  int blockBytes() {
+    return options.blockBytesFor(
+        shards.values().stream().mapToLong(shard -> shard.stats().tableBytes()).sum());
   }
 
   /// Each write asks for this sum, so it is computed without streams.

@@ -8,7 +8,8 @@ import java.time.Duration;
 /// @param memtableBytesMax the size at which a memtable should be flushed
 /// @param memtableBudgetBytes the limit for all memtables; near it, the largest should be flushed
 /// @param blockCacheBytes the size of the cache for table blocks and for index and filter pages
-/// @param blockBytesMin a table block ends with the entry that reaches this size
+/// @param blockBytesMin a table block ends with the entry that reaches this size, or a multiple of
+///   it in a large engine: see [#blockBytesFor]
 /// @param tableBytesMax a compacted table ends with the entry that makes it reach this size
 /// @param levelZeroTablesMax the number of tables in level 0 that triggers a compaction
 /// @param partitionBytesMin the usual size of the key ranges that are compacted separately. They
@@ -42,6 +43,16 @@ public record EngineOptions(
 
   /// The heap needed per background thread: the filter of a table can take dozens of MiB to build.
   private static final long HEAP_BYTES_PER_THREAD = 256 * MIB;
+
+  /// The estimated memory that the index entry of one block takes in the block cache.
+  private static final int INDEX_BYTES_PER_BLOCK = 35;
+
+  /// The indexes of all tables should fit into the block cache divided by this.
+  private static final int INDEX_SHARE = 4;
+
+  /// The most that blocks grow. Beyond 16 KiB, a get would spend too long on decompressing a block,
+  /// and a few hot keys would fill the cache.
+  private static final int BLOCK_GROWTH_MAX = 4;
 
   /// Checks the limits, which keep a table's entry count, index size and filter size within an int.
   public EngineOptions {
@@ -103,6 +114,21 @@ public record EngineOptions(
   /// that each flush normally adds exactly one table to level 0.
   long flushedTableBytesMax() {
     return Math.min(8 * tableBytesMax, TABLE_BYTES_LIMIT);
+  }
+
+  /// Returns the size at which the blocks of a new table end, if the engine's tables have
+  /// `tableBytes` in all. Larger blocks keep the indexes in the block cache, so that a get needs
+  /// one read of the disk instead of three (ADR 57).
+  int blockBytesFor(long tableBytes) {
+    if (blockCacheBytes == 0) {
+      return blockBytesMin;
+    }
+    long blocksMax = blockCacheBytes / INDEX_SHARE / INDEX_BYTES_PER_BLOCK;
+    int growth = 1;
+    while (growth < BLOCK_GROWTH_MAX && tableBytes / growth / blockBytesMin > blocksMax) {
+      growth *= 2;
+    }
+    return Math.min(growth * blockBytesMin, BLOCK_BYTES_LIMIT);
   }
 
   /// Returns the disk space that a compaction must leave free for flushes that run meanwhile.

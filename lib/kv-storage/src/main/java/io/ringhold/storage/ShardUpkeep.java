@@ -88,7 +88,7 @@ final class ShardUpkeep {
     return new TableOutput(
         engine.files(),
         files.directory(),
-        engine.options().blockBytesMin(),
+        engine::blockBytes,
         tableBytesMax,
         files::nextNumber,
         () -> !shard.isOpen(),

@@ -51,6 +51,8 @@ class CacheTest {
   @Test
   void whatReadersHadIsThereAfterItWasMergedThoughTheCacheIsFull() {
     useCacheOf(60_000);
+    // The second merge writes blocks of the size that this much data keeps.
+    merge();
     merge();
     readAll(KEYS);
     for (int i = 0; i < 4; i++) {

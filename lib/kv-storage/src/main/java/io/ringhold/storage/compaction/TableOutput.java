@@ -13,19 +13,21 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.function.BooleanSupplier;
+import java.util.function.IntSupplier;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 
 /// Writes the output of a flush or compaction into as many tables as it takes. When it returns, the
 /// tables and their names are durable.
 ///
+/// @param blockBytes gives each table the size at which its blocks end
 /// @param numbers gives each table its number
 /// @param cancelled polled before each entry; true ends the work with [CancelledException]
 /// @param wrote receives byte counts as they are written, and may block to limit the rate
 public record TableOutput(
     FileSystem files,
     Path directory,
-    int blockBytesMin,
+    IntSupplier blockBytes,
     long tableBytesMax,
     LongSupplier numbers,
     BooleanSupplier cancelled,
@@ -102,6 +104,7 @@ public record TableOutput(
   private TableWriter begin(boolean compress, List<Path> begun) throws IOException {
     long number = numbers.getAsLong();
     begun.add(directory.resolve(TableInfo.fileName(number)));
-    return new TableWriter(files, directory, number, TableId.random(), blockBytesMin, compress);
+    return new TableWriter(
+        files, directory, number, TableId.random(), blockBytes.getAsInt(), compress);
   }
 }

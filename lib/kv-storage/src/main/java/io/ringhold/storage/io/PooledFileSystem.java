@@ -26,7 +26,7 @@ record PooledFileSystem(FileSystem files, ReadPool pool) implements FileSystem {
 
   @Override
   public ReadFile open(Path file) throws IOException {
-    return new PooledFile(pool.read(0, () -> files.open(file)), pool);
+    return new PooledFile(pool.open(() -> files.open(file)), pool);
   }
 
   @Override

@@ -11,6 +11,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 
 /// Makes the file reads of virtual threads on a bounded pool of I/O threads (ADR 50).
@@ -87,14 +88,24 @@ public final class ReadPool {
     return new ReadStats(waits.sum(), waitNanos.sum(), inFlight.get(), refused.sum());
   }
 
+  /// Opens a file, on this thread if a carrier can be spared, also while reads are slow. A large
+  /// node opens a table's file again for most gets, and the kernel has its name and inode cached.
+  <T> T open(Read<T> open) throws IOException {
+    return run(0, open, _ -> true);
+  }
+
   /// Runs a file read of `bytes` bytes, on this thread or in the pool. An interrupt does not end
   /// the read, and stays set.
   <T> T read(int bytes, Read<T> read) throws IOException {
+    return run(bytes, read, now -> now - pooledUntilNanos.get() >= 0);
+  }
+
+  private <T> T run(int bytes, Read<T> read, LongPredicate isQuickAt) throws IOException {
     if (!Thread.currentThread().isVirtual()) {
       return read.make();
     }
     long askedAtNanos = nanos.getAsLong();
-    if (askedAtNanos - pooledUntilNanos.get() >= 0 && carriers.tryAcquire()) {
+    if (isQuickAt.test(askedAtNanos) && carriers.tryAcquire()) {
       try {
         return timed(read, askedAtNanos, askedAtNanos);
       } finally {

@@ -24,7 +24,7 @@ class SubcompactionTest {
   private final List<Runnable> busyPool = new ArrayList<>();
   private final TableOutput output =
       new TableOutput(
-          files, DIRECTORY, 100, 1 << 20, numbers::incrementAndGet, () -> false, told::add);
+          files, DIRECTORY, () -> 100, 1 << 20, numbers::incrementAndGet, () -> false, told::add);
 
   @Test
   void theCallerWritesWhatABusyPoolDoesNotAndNobodyWritesItAgain() throws IOException {

@@ -34,6 +34,7 @@ public final class MemoryFileSystem implements FileSystem {
   private boolean powered = true;
   private long freeBytes = Long.MAX_VALUE / 2;
   private long operations;
+  private long reads;
   private long bytesRead;
   private long failAt = -1;
   private boolean forGood;
@@ -99,6 +100,10 @@ public final class MemoryFileSystem implements FileSystem {
 
   public synchronized long operations() {
     return operations;
+  }
+
+  public synchronized long reads() {
+    return reads;
   }
 
   public synchronized long bytesRead() {
@@ -396,6 +401,7 @@ public final class MemoryFileSystem implements FileSystem {
         if (offset < 0 || length < 0 || offset + length > file.size()) {
           throw new EOFException(path.toString());
         }
+        reads++;
         bytesRead += length;
         return file.read((int) offset, length);
       }

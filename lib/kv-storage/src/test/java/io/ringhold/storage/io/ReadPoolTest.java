@@ -48,6 +48,18 @@ class ReadPoolTest {
   }
 
   @Test
+  void aFileIsOpenedWithoutThePoolWhileReadsAreSlowButOnlyOnASpareCarrier() throws Exception {
+    Callable<Object> isOpenedByItself = () -> pool.open(() -> Thread.currentThread().isVirtual());
+    slowRead();
+    assertThat(start(isOpenedByItself).get()).isEqualTo(true);
+
+    now.addAndGet(Duration.ofSeconds(1).toNanos());
+    var _ = start(() -> stalledRead(1));
+    begun.acquire();
+    assertThat(start(isOpenedByItself).get()).isEqualTo(false);
+  }
+
+  @Test
   void aPlatformThreadReadsByItself() throws Exception {
     slowRead();
 

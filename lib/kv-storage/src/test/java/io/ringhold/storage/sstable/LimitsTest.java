@@ -109,7 +109,13 @@ class LimitsTest {
     var numbers = new AtomicLong();
     var output =
         new TableOutput(
-            files, DIRECTORY, 100, tableBytesMax, numbers::incrementAndGet, () -> false, _ -> {});
+            files,
+            DIRECTORY,
+            () -> 100,
+            tableBytesMax,
+            numbers::incrementAndGet,
+            () -> false,
+            _ -> {});
     var tables = output.write(memtable.cursor(Span.all(), Long.MAX_VALUE), List.of(), true, 0);
     assertThat(tables)
         .allSatisfy(table -> assertThat(table.bytes()).isLessThan(2L * tableBytesMax));

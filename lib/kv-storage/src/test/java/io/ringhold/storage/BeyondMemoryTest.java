@@ -1,0 +1,93 @@
+package io.ringhold.storage;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ringhold.bytes.Bytes;
+import io.ringhold.storage.io.MemoryFileSystem;
+import java.time.Duration;
+import java.util.Random;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/// The small twin of the bench's scenario `beyond-memory`: what a get costs must not grow with the
+/// data. A block of the smallest size holds four records here too, and the cache has as many bytes
+/// for each record of the large shard.
+class BeyondMemoryTest {
+  private static final int RECORDS = 100_000;
+  private static final int GETS = 10_000;
+  private static final EngineOptions OPTIONS =
+      new EngineOptions(1 << 20, 2 << 20, 560_000, 256, 256 << 10, 4, 4 << 20, Duration.ZERO);
+
+  private final Random random = new Random(1);
+  private final MemoryFileSystem files = new MemoryFileSystem();
+  private final BackgroundInTurns background = new BackgroundInTurns(random);
+
+  @AutoClose
+  private final Engine engine =
+      Engine.open(files, Model.ROOT, OPTIONS, EngineListener.NONE, () -> background);
+
+  private final Shard shard = engine.openShard("a");
+
+  @Test
+  void aGetNeedsOneReadOfTheDiskWithTenTimesTheData() {
+    load(0, RECORDS / 10);
+    assertThat(readsPerGet(RECORDS / 10)).isLessThan(1.15);
+
+    load(RECORDS / 10, RECORDS);
+    assertThat(readsPerGet(RECORDS)).isLessThan(1.15);
+  }
+
+  @Test
+  void theOpenFilesDoNotGrowWithTheTables() {
+    int shards = 300;
+    for (int name = 0; name < shards; name++) {
+      var other = engine.openShard("shard" + name);
+      other.write(new WriteBatch().put(key(0), Bytes.EMPTY));
+      other.flush(Bytes.EMPTY);
+      assertThat(other.get(key(0))).isNotNull();
+    }
+    assertThat(files.openFiles() - shards - 1).as("besides manifests and lock").isEqualTo(256);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    " 384,    900,  4",
+    " 384,   1100,  8",
+    "1024,   3000,  4",
+    "1024,   6000,  8",
+    "1024,  30000, 16",
+    "1024, 900000, 16"
+  })
+  void blocksGrowWithTheDataOfANodeUpToALimit(long heapMib, long megabytes, int blockKib) {
+    var options = EngineOptions.forNode(2, heapMib << 20, 0);
+    assertThat(options.blockBytesFor(megabytes * 1_000_000)).isEqualTo(blockKib << 10);
+  }
+
+  private void load(int from, int to) {
+    for (int record = from; record < to; record++) {
+      byte[] value = new byte[40];
+      random.nextBytes(value);
+      shard.write(new WriteBatch().put(key(record), Bytes.wrap(value)));
+      if (record % 2_500 == 2_499) {
+        shard.flush(Bytes.EMPTY);
+        background.runAll();
+      }
+    }
+  }
+
+  /// The first half of the gets fills the cache, and the second half counts.
+  private double readsPerGet(int records) {
+    long before = 0;
+    for (int get = 0; get < 2 * GETS; get++) {
+      before = get == GETS ? files.reads() : before;
+      assertThat(shard.get(key(random.nextInt(records)))).isNotNull();
+    }
+    return (double) (files.reads() - before) / GETS;
+  }
+
+  private static Bytes key(int record) {
+    return Bytes.utf8("%016x".formatted(record * 0x9E3779B97F4A7C15L));
+  }
+}
