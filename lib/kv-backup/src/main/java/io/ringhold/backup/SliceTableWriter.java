@@ -15,10 +15,14 @@ import java.util.SortedMap;
 /// @param saved the STRONG keyspaces of the backup, by the ids of their targets
 /// @param markerId the id of the keyspace that gets the [InstallRecord]
 record SliceTableWriter(Replay replay, SortedMap<Integer, Keyspace> saved, int markerId) {
+  /// The highest version that a restore may give a key. It leaves room for 2^50 later writes below
+  /// 2^53, from which on the numbers of JSON lose digits in JavaScript and other languages.
+  private static final long VERSION_MAX = (1L << 53) - (1L << 50);
+
   /// Whether the sum of the two versions leaves the shard room for its later writes. Versions begin
   /// near 2^51 after a recovery, and restoring a backup into its own cluster roughly doubles them.
   static boolean versionsFit(long reserved, long lastOfBackup) {
-    return reserved + lastOfBackup <= Entry.SEQUENCE_MAX / 2;
+    return reserved + lastOfBackup <= VERSION_MAX;
   }
 
   /// Returns a hash of the mapping from saved to target keyspace ids, to detect a changed one.

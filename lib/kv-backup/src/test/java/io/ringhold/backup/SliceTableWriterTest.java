@@ -11,6 +11,6 @@ class SliceTableWriterTest {
   @Test
   void repeatedRestoresStopAddingVersionsBeforeTheyOverflow() {
     assertThat(SliceTableWriter.versionsFit(AFTER_RECOVERY, AFTER_RECOVERY)).isTrue();
-    assertThat(SliceTableWriter.versionsFit(8 * AFTER_RECOVERY, 8 * AFTER_RECOVERY)).isFalse();
+    assertThat(SliceTableWriter.versionsFit(3 * AFTER_RECOVERY, 3 * AFTER_RECOVERY)).isFalse();
   }
 }
