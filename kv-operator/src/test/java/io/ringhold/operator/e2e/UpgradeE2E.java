@@ -12,46 +12,71 @@ import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientBuilder;
 import io.ringhold.operator.api.KvCluster;
 import io.ringhold.operator.api.KvClusterSpec;
+import io.ringhold.operator.api.RestoreFrom;
 import java.io.IOException;
+import java.io.StringReader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Properties;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfEnvironmentVariable;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /// What docs/operate/upgrades.md tells users to do on Kubernetes, beginning with a release.
 @EnabledIfEnvironmentVariable(
-    named = "RINGHOLD_E2E_RELEASE",
+    named = "RINGHOLD_E2E_RELEASES",
     matches = ".+",
     disabledReason = "it needs E2E_S3, and Linux to build the images of the release")
 final class UpgradeE2E {
   private static final long SEED = Long.getLong("ringhold.seed", System.nanoTime());
   private static final String TODAYS_CHART = "../helm/kv-operator";
+  private static final Path BUILD =
+      Path.of("../kv-server/src/main/resources/ringhold-build.properties");
 
-  private final String release = requireNonNull(System.getenv("RINGHOLD_E2E_RELEASE"));
+  /// The checker's keys are left out, because it writes until the end, and some of them expire.
+  private static final List<String> COMPARED_PREFIXES = List.of("pkg/", "go/", "python/");
+
+  /// @param tag of its images
+  /// @param chart the directory of its operator's Helm chart
+  private record Release(String tag, String chart) {}
+
+  /// The hashes of the exports of [#COMPARED_PREFIXES] at some moment.
+  private record Content(Instant moment, List<String> hashes) {}
+
   private final String repository = System.getenv("E2E_S3") + "/" + UUID.randomUUID();
 
   @AutoClose private final KubernetesClient client = new KubernetesClientBuilder().build();
 
-  @Test
-  void aReleasedClusterIsUpgradedUnderLoad(@TempDir Path files) throws Exception {
+  private static Stream<Release> releases() {
+    return Stream.of(requireNonNull(System.getenv("RINGHOLD_E2E_RELEASES")).strip().split("\n"))
+        .map(line -> line.split(" ", 2))
+        .map(words -> new Release(words[0], words[1]));
+  }
+
+  @ParameterizedTest
+  @MethodSource("releases")
+  void aReleasedClusterIsUpgradedUnderLoad(Release release, @TempDir Path files) throws Exception {
     assertThat(client.resources(KvCluster.class).inAnyNamespace().list().getItems())
         .as("clusters that would be deleted with their definition")
         .isEmpty();
     Path values =
         Files.writeString(files.resolve("values.json"), helm("get values kv-operator -o json"));
     try {
-      installReleasedOperator(values);
+      installReleasedOperator(release, values);
+      Content upgraded;
       try (var cluster = new TestCluster(client, "ringhold-upgrade")) {
-        createReleased(cluster);
-        upgradeUnderLoad(cluster);
+        createReleased(cluster, release.tag());
+        upgraded = upgradeUnderLoad(cluster, release.tag());
       }
+      assertThat(restore(upgraded.moment())).isEqualTo(upgraded);
     } finally {
       // The other tests need the operator as deploy/e2e installs it.
       run("kubectl apply --server-side --force-conflicts -f ../crds");
@@ -60,16 +85,17 @@ final class UpgradeE2E {
   }
 
   /// As by default, the chart brings the definitions. Nothing of today's may be left for it.
-  private void installReleasedOperator(Path values) throws IOException, InterruptedException {
+  private void installReleasedOperator(Release release, Path values)
+      throws IOException, InterruptedException {
     helm("uninstall kv-operator --cascade=foreground --wait");
     Operators.takeLease(client);
     run("kubectl delete -f ../crds");
     helm(
         "install kv-operator %s -f %s --set crds.install=true,image.tag=%s --wait"
-            .formatted(System.getenv("RINGHOLD_E2E_RELEASE_CHART"), values, release));
+            .formatted(release.chart(), values, release.tag()));
   }
 
-  private void createReleased(TestCluster cluster) throws IOException {
+  private void createReleased(TestCluster cluster, String release) throws IOException {
     cluster.create(
         3,
         spec -> {
@@ -92,42 +118,77 @@ final class UpgradeE2E {
     cluster.loadWith("");
   }
 
-  private void upgradeUnderLoad(TestCluster cluster) throws Exception {
+  /// Returns the content at a moment after the upgrade, at which the only backup is the release's.
+  private Content upgradeUnderLoad(TestCluster cluster, String release) throws Exception {
+    Content upgraded;
     try (var go = new ReleasedClient(cluster, release, "go", "go-driver");
         var python =
             new ReleasedClient(
                 cluster, release, "python", "python /clients/python_driver.py blocking")) {
       cluster.beginCheckingWithTls(SEED);
       runBackupJob(cluster, "create", release);
-      int level = featureLevel(cluster);
       go.awaitWrites();
       python.awaitWrites();
 
-      upgradeOperator(cluster);
+      upgradeOperator(cluster, release);
       cluster.edit(resource -> resource.getSpec().version = TestCluster.tag());
       cluster.awaitReady("the members are upgraded");
       assertThat(cluster.pods()).hasSize(3).allMatch(pod -> runs(pod.getSpec(), TestCluster.tag()));
+      int level = featureLevelOfThisBuild();
       cluster.await(
-          "the feature level rises", Duration.ofMinutes(1), _ -> featureLevel(cluster) > level);
-      Instant upgraded = Instant.now();
-      await("the log reaches beyond the upgrade")
-          .atMost(Duration.ofMinutes(2))
-          .pollInterval(Duration.ofSeconds(2))
-          .ignoreExceptions()
-          .until(() -> BackupE2E.logEnd(cluster, repository).isAfter(upgraded));
+          "feature level " + level, Duration.ofMinutes(1), _ -> featureLevel(cluster) == level);
+      awaitLogBeyond(cluster, Instant.now());
 
       // This one restores the release's backup, and the log from there through the upgrade.
       runBackupJob(cluster, "verify", TestCluster.tag());
-      runBackupJob(cluster, "create", TestCluster.tag());
       go.requireNothingLost();
       python.requireNothingLost();
+      upgraded = content(cluster, Instant.now());
     }
+    awaitLogBeyond(cluster, upgraded.moment());
+    runBackupJob(cluster, "create", TestCluster.tag());
     cluster.requireVerdict();
     runBackupJob(cluster, "verify", TestCluster.tag());
     cluster.requireWhole();
+    return upgraded;
   }
 
-  private void upgradeOperator(TestCluster cluster) throws IOException, InterruptedException {
+  private void awaitLogBeyond(TestCluster cluster, Instant moment) {
+    await("the log reaches beyond " + moment)
+        .atMost(Duration.ofMinutes(2))
+        .pollInterval(Duration.ofSeconds(2))
+        .ignoreExceptions()
+        .until(() -> BackupE2E.logEnd(cluster, repository).isAfter(moment));
+  }
+
+  private Content restore(Instant moment) {
+    try (var cluster = new TestCluster(client, "ringhold-upgrade-restored")) {
+      cluster.createBackupSecret();
+      cluster.create(
+          3,
+          spec -> {
+            spec.tls = new KvClusterSpec.Tls();
+            spec.restoreFrom = new RestoreFrom();
+            spec.restoreFrom.repository.url = repository;
+            spec.restoreFrom.repository.secretName = "backup";
+            spec.restoreFrom.time = moment.toString();
+          });
+      cluster.awaitReady("restored from the release's backup and the log");
+      return content(cluster, moment);
+    }
+  }
+
+  private static Content content(TestCluster cluster, Instant moment) {
+    String export = "export --prefix %s >/tmp/export 2>/dev/null && test -s /tmp/export";
+    return new Content(
+        moment,
+        COMPARED_PREFIXES.stream()
+            .map(prefix -> cluster.kv(export.formatted(prefix) + " && sha256sum </tmp/export"))
+            .toList());
+  }
+
+  private void upgradeOperator(TestCluster cluster, String release)
+      throws IOException, InterruptedException {
     List<String> members = uids(cluster.pods());
     helm(
         "upgrade kv-operator %s --reset-then-reuse-values --set image.tag=%s"
@@ -169,6 +230,12 @@ final class UpgradeE2E {
 
   private static int featureLevel(TestCluster cluster) {
     return Integer.parseInt(cluster.kv("nodes").replaceAll("(?s).*feature level (\\d+);.*", "$1"));
+  }
+
+  private static int featureLevelOfThisBuild() throws IOException {
+    var build = new Properties();
+    build.load(new StringReader(Files.readString(BUILD)));
+    return Integer.parseInt(build.getProperty("feature-level"));
   }
 
   private static boolean runs(PodSpec pod, String tag) {
