@@ -28,9 +28,9 @@ menu:
 	@echo "make sbom    the libraries that Ringhold contains, as CycloneDX, in target/bom.json"
 	@echo "make alerts  check the alert rules and run their tests; needs promtool"
 	@echo "make bench   ops/s, latency, CPU and failover of a 3-node cluster, beside etcd when Go or etcd is installed"
-	@echo "make bench BENCH='--only large'  restarts, rebuilds, growth and slow disks with gigabytes of data, in over an hour"
+	@echo "make bench BENCH='--only large'  restarts, rebuilds, growth and slow disks with gigabytes of data, in about three hours"
 	@echo "make bench-storage  ns and garbage of our storage engine, beside RocksDB"
-	@echo "make performance  measure the figures of docs/reference/performance.md and write them there, in about an hour"
+	@echo "make performance  measure the figures of docs/reference/performance.md and write them there, in about three hours"
 	@echo "./kv --help  the command line"
 
 run:

@@ -1,6 +1,6 @@
 """Measures the figures of docs/reference/performance.md, and writes them and the plot into the manual.
 
-It needs Linux, Go, openssl, a quiet machine and about an hour. A second call continues where the first one stopped.
+It needs Linux, Go, cc, openssl, 60 GB of disk, a quiet machine and about three hours. A second call continues where the first one stopped.
 """
 
 import argparse
@@ -19,16 +19,16 @@ ROOT = Path(__file__).resolve().parents[2]
 PAGES = ("docs/reference/performance.md", "README.md")
 PLOT = "scaling.svg"
 BENCH = "testing/kv-bench/bench"
-ROUNDS = "--json --keys 2000 --rounds 7 --seconds 0.5 --warm-up 0.2"
+ROUNDS = "--json --keys 2000 --rounds 31 --seconds 1 --warm-up 0.25"
 RUNS = {
-    "one-shard": f"{BENCH} {ROUNDS} --prime 140 --go-clients 64,1,0 --outstanding 64,1 --workloads put,get,transfer"
-    " --only warmup,throughput,ycsb,locks,overload,roll,failover",
-    "three-shards": f"{BENCH} {ROUNDS} --prime 280 --outstanding 64 --workloads put,get,transfer --only throughput --shards 3",
-    "twelve-shards": f"{BENCH} {ROUNDS} --prime 100 --outstanding 64 --workloads put,get,transfer --only throughput --shards 12",
-    "variants": f"{BENCH} {ROUNDS} --prime 70 --go-clients 64,0 --outstanding 64 --workloads put,get --tls --available --shards 3",
-    "scaling": f"{BENCH} --json --keys 2000 --rounds 8 --seconds 1 --warm-up 0.3 --prime 40 --only scaling"
+    "beyond-memory": f"{BENCH} --json --large beyond-memory",
+    "large": f"{BENCH} --json --large absence,roll,rebuild,cold-reads,slow-disk-puts",
+    "one-shard": f"{BENCH} {ROUNDS} --prime 200 --go-clients 64,0 --outstanding 64,1 --workloads put,get,transfer"
+    " --only warmup,throughput,locks,overload,roll,failover",
+    "twelve-shards": f"{BENCH} {ROUNDS} --prime 480 --go-clients 64,0 --outstanding 64 --workloads put,get,transfer --only throughput --shards 12",
+    "variants": f"{BENCH} {ROUNDS} --prime 120 --outstanding 64 --workloads put,get --tls --available",
+    "scaling": f"{BENCH} --json --keys 2000 --rounds 12 --seconds 1 --warm-up 0.3 --prime 40 --only scaling"
     " --server-flags='-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=256m'",
-    "engine": f"{BENCH} storage --shapes random,large --seconds 0.3",
     "backup": "tools/measure-restore 0.5",
 }
 

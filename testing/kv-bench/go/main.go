@@ -5,6 +5,7 @@
 //	put N C   starts N callers on C of the clients of each cluster; so do get, mix and
 //	          increment. Without the numbers, it starts as many as -callers says, on all clients
 //	fill N C  likewise, but the callers write each record once, and stop waits for that
+//	delete N C  like fill, but they delete the second half of the records
 //	measure   begins to count
 //	progress  prints a line with the successful and the failed requests since the program began, and
 //	          the nanoseconds of the longest time without a success since the last such line
@@ -29,9 +30,9 @@ import (
 )
 
 const (
-	clientsPerNode  = 2
-	fillFailuresMax = 5
-	counterSuffix   = "/n"
+	clientsPerNode   = 2
+	sweepFailuresMax = 5
+	counterSuffix    = "/n"
 )
 
 var (
@@ -111,6 +112,9 @@ func (c *caller) request(workload string, record int) (err error) {
 		return c.incrementNext()
 	}
 	key := keyOf(record)
+	if workload == "delete" {
+		return c.delete(key)
+	}
 	if workload == "fill" && *counterEvery > 0 && record%*counterEvery == 0 {
 		if err := c.store.put(key+counterSuffix, []byte("1")); err != nil {
 			return err
@@ -123,6 +127,14 @@ func (c *caller) request(workload string, record int) (err error) {
 	}
 	found, err := c.store.get(key)
 	if err == nil && !found {
+		return fmt.Errorf("lost: %s", key)
+	}
+	return err
+}
+
+func (c *caller) delete(key string) error {
+	existed, err := c.store.(ringholdStore).keys.Delete(context.Background(), key)
+	if err == nil && !existed {
 		return fmt.Errorf("lost: %s", key)
 	}
 	return err
@@ -152,12 +164,13 @@ func (c *caller) loop(workload string, r *round) {
 	}
 }
 
-// fill repeats a put that fails, because a cluster that has just started may not serve yet.
-func (c *caller) fill(first, step int) {
+// sweep sends one request for every step-th record. It repeats one that fails, because a cluster
+// that has just started may not serve yet.
+func (c *caller) sweep(workload string, first, step int) {
 	for record := first; record < *keys; {
-		if err := c.request("fill", record); err == nil {
+		if err := c.request(workload, record); err == nil {
 			record += step
-		} else if c.failures++; c.failures > fillFailuresMax {
+		} else if c.failures++; c.failures > sweepFailuresMax {
 			log.Fatal(err)
 		} else {
 			time.Sleep(time.Second)
@@ -190,9 +203,12 @@ func start(workload string, count, clientCount int, clusters []*cluster) *round 
 			binary.LittleEndian.PutUint64(seed[:], rand.Uint64())
 			c := &caller{store: cluster.clients[i%cmp.Or(clientCount, len(cluster.clients))], random: rand.NewChaCha8(seed)}
 			cluster.callers = append(cluster.callers, c)
-			if workload == "fill" {
-				r.callers.Go(func() { c.fill(i, callers) })
-			} else {
+			switch workload {
+			case "fill":
+				r.callers.Go(func() { c.sweep(workload, i, callers) })
+			case "delete":
+				r.callers.Go(func() { c.sweep(workload, *keys/2+i, callers) })
+			default:
 				r.callers.Go(func() { c.loop(workload, r) })
 			}
 		}
@@ -239,7 +255,7 @@ func main() {
 	current := &round{}
 	for input := bufio.NewScanner(os.Stdin); input.Scan(); {
 		switch command, argument, _ := strings.Cut(input.Text(), " "); command {
-		case "put", "get", "mix", "increment", "fill":
+		case "put", "get", "mix", "increment", "fill", "delete":
 			var count, clientCount int
 			if _, err := fmt.Sscan(cmp.Or(argument, "0 0"), &count, &clientCount); err != nil {
 				log.Fatal(err)

@@ -51,15 +51,30 @@ final class ClusterFiles {
     return bytes(cluster.resolve(nodeName(node), "shards"));
   }
 
+  /// Removes all files of a node's data from the page cache.
+  static void evictFromPageCache(Path cluster, int node) throws IOException {
+    for (Path file : dataFiles(cluster.resolve(nodeName(node))).keySet()) {
+      PageCache.evict(file);
+    }
+  }
+
   private static long bytes(Path data) throws IOException {
     Map<Object, Long> sizes = new HashMap<>();
+    dataFiles(data)
+        .forEach((file, attributes) ->
+            sizes.put(Objects.requireNonNullElse(attributes.fileKey(), file), attributes.size()));
+    return sizes.values().stream().mapToLong(Long::longValue).sum();
+  }
+
+  private static Map<Path, BasicFileAttributes> dataFiles(Path data) throws IOException {
+    Map<Path, BasicFileAttributes> files = new HashMap<>();
     Files.walkFileTree(
         data,
         new SimpleFileVisitor<>() {
           @Override
           public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) {
             if (!file.startsWith(data.resolve(LOG_DIRECTORY))) {
-              sizes.put(Objects.requireNonNullElse(attributes.fileKey(), file), attributes.size());
+              files.put(file, attributes);
             }
             return FileVisitResult.CONTINUE;
           }
@@ -72,7 +87,7 @@ final class ClusterFiles {
                 : super.visitFileFailed(file, e);
           }
         });
-    return sizes.values().stream().mapToLong(Long::longValue).sum();
+    return files;
   }
 
   /// Hard-links each node's `server.log` into `logs`, so that it outlives the cluster's directory.

@@ -237,7 +237,7 @@ final class ClusterMonitor implements AutoCloseable {
     System.err.println(
         String.format(
             Locale.ROOT,
-            "bench: %s %d s: %,.0f puts/s, %,d in all, %d failed; tables sent %,.0f MB; heap %d MiB; disks %s MB; %s",
+            "bench: %s %d s: %,.0f writes/s, %,d in all, %d failed; tables sent %,.0f MB; heap %d MiB; disks %s MB; %s",
             label,
             Duration.ofNanos(now.atNanos() - beganNanos).toSeconds(),
             now.rateSince(before),

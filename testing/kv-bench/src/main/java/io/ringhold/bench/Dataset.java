@@ -13,6 +13,11 @@ record Dataset(int nodes, int records, int valueBytes, int counterEvery) {
     return (long) records * recordBytes();
   }
 
+  /// Returns the data set that has only the first `count` of these records.
+  Dataset first(int count) {
+    return new Dataset(nodes, count, valueBytes, counterEvery);
+  }
+
   /// Returns a name for a directory that differs between any two data sets.
   String name() {
     return "nodes%d-records%d-value%d-counters%d"

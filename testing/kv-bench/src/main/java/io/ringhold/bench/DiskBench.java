@@ -42,6 +42,7 @@ record DiskBench(LargeOptions options, DiskModel disk) {
             case SLOW_DISK_PUTS ->
                 WriteGates.ofSustainedPuts(
                     puts.get(before), puts.stream().limit(before).findFirst());
+            case BEYOND_MEMORY -> new BeyondMemoryTrial(options, clusters).run();
           };
       results.add(new DiskResult(clusters.store(), scenario, rows));
     }

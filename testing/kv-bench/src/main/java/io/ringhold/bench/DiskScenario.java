@@ -8,7 +8,8 @@ enum DiskScenario implements Scenario {
   COLD_READS,
   WRITE_AMPLIFICATION,
   WRITE_AMPLIFICATION_SMALL,
-  SLOW_DISK_PUTS;
+  SLOW_DISK_PUTS,
+  BEYOND_MEMORY;
 
   @Override
   public String toString() {

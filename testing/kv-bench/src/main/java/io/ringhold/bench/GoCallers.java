@@ -154,6 +154,11 @@ final class GoCallers implements Callers {
     send("fill " + callers + " 0");
   }
 
+  /// Begins to delete the second half of the records, `callers` at a time, and returns at once.
+  void startDeletes(int callers) {
+    send("delete " + callers + " 0");
+  }
+
   /// Begins to overwrite random records, `callers` at a time, until [#stop] or [#close].
   void startPuts(int callers) {
     send("put " + callers + " 0");

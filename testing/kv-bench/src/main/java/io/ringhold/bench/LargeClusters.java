@@ -73,7 +73,13 @@ final class LargeClusters {
   }
 
   RingholdCluster startEmpty(String label, Dataset data) throws IOException, InterruptedException {
-    return start(nextName(label), data, Map.of());
+    return startEmpty(label, data, "");
+  }
+
+  /// @param jvmFlags further flags of the servers' JVMs, which `--server-flags` overrides
+  RingholdCluster startEmpty(String label, Dataset data, String jvmFlags)
+      throws IOException, InterruptedException {
+    return start(nextName(label), data, jvmFlags, Map.of());
   }
 
   /// Starts a copy of the saved cluster with this data set. If none is saved, it calls [#load].
@@ -87,18 +93,23 @@ final class LargeClusters {
     }
     String name = nextName(label);
     ClusterFiles.copy(kept, servers.directory().resolve(name));
-    return start(name, data, variables);
+    return start(name, data, "", variables);
   }
 
   private String nextName(String label) {
     return store + "-" + ++started + "-" + label;
   }
 
-  private RingholdCluster start(String name, Dataset data, Map<String, String> variables)
+  private RingholdCluster start(
+      String name, Dataset data, String jvmFlags, Map<String, String> variables)
       throws IOException, InterruptedException {
     var setup =
         new RingholdCluster.Setup(
-            data.nodes(), GROWN_NODES, OptionalInt.empty(), general.serverFlags, variables);
+            data.nodes(),
+            GROWN_NODES,
+            OptionalInt.empty(),
+            (jvmFlags + " " + general.serverFlags).strip(),
+            variables);
     try {
       var cluster = new RingholdCluster(name, home, setup, servers);
       cluster.awaitWhole();

@@ -25,14 +25,14 @@ final class LargeOptions {
   @Option(
       names = "--megabytes",
       description =
-          "LARGE: the size of all keys and values. write-amplification-small has as many records, but smaller ones. Default: 680 in cold-reads, 6144 in the other scenarios of the disk, and 4000 in the rest.")
+          "LARGE: the size of all keys and values. write-amplification-small has as many records, but smaller ones. Default: 680 in cold-reads, 30000 in beyond-memory, 6144 in the other scenarios of the disk, and 4000 in the rest.")
   private @Nullable Integer megabytes;
 
   @Option(
       names = "--duration",
       paramLabel = "SECONDS",
       description =
-          "LARGE: how long a rate is measured. Default: 4 for each rate of cold-reads, and 120 in slow-disk-puts.")
+          "LARGE: how long a rate is measured. Default: 4 for each rate of cold-reads, 1 for each round of beyond-memory, and 120 in slow-disk-puts.")
   private @Nullable Double duration;
 
   @Option(

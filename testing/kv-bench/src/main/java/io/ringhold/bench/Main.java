@@ -35,6 +35,8 @@ import picocli.CommandLine.Mixin;
       "  bench --only large",
       "Two of its scenarios, on data that is loaded only once:",
       "  bench --large absence,rebuild-limited --loaded DIR",
+      "One node with 30 GB of data, beside one with 3 GB:",
+      "  bench --large beyond-memory",
       "Puts on a modelled network volume, beside those of another checkout:",
       "  bench --large slow-disk-puts --against DIR"
     })

@@ -23,6 +23,7 @@ import java.util.stream.Stream;
 final class RingholdCluster implements Cluster {
   static final int NODES = 3;
 
+  private static final int HTTP_PORT_OFFSET = 200;
   private static final int MANAGEMENT_PORT_OFFSET = 300;
   private static final Duration POLL = Duration.ofMillis(500);
   private static final Pattern PID = Pattern.compile("\"pid\":(\\d+)");
@@ -199,9 +200,9 @@ final class RingholdCluster implements Cluster {
     }
   }
 
-  /// Runs a command of `kv` for the cluster, such as `node replace`.
-  void administer(String... arguments) throws IOException, InterruptedException {
-    var _ = kv(List.of(arguments), "--endpoints", String.join(",", endpoints()));
+  /// Runs a command of `kv` for the cluster, such as `node replace`, and returns its JSON.
+  String administer(String... arguments) throws IOException, InterruptedException {
+    return kv(List.of(arguments), "--endpoints", String.join(",", endpoints()));
   }
 
   /// Runs a `kv local` command, records the nodes' processes, and throws unless all nodes run.
@@ -223,8 +224,8 @@ final class RingholdCluster implements Cluster {
     return kv(words, "--data", directory().toString());
   }
 
-  /// Runs `kv <words> --json <option> <value>` and returns stdout. The option selects the cluster.
-  private String kv(List<String> words, String option, String value)
+  /// Runs `kv <words> --json <option> <value>` and returns stdout.
+  String kv(List<String> words, String option, String value)
       throws IOException, InterruptedException {
     var command = new ArrayList<>(List.of(home.resolve("kv").toString()));
     command.addAll(words);
@@ -232,7 +233,10 @@ final class RingholdCluster implements Cluster {
     var builder = new ProcessBuilder(command).redirectError(Redirect.INHERIT);
     // The user's own commands shall go on meaning the user's own cluster.
     builder.environment().put("XDG_STATE_HOME", servers.directory().toString());
-    setup.applyTo(builder.environment());
+    // Only these commands start servers. The others keep the JVM flags that users have.
+    if (words.getFirst().equals("local")) {
+      setup.applyTo(builder.environment());
+    }
     var kv = builder.start();
     servers.add(kv.toHandle());
     // Its servers outlive it, and it does not name them when it fails or is interrupted.
@@ -287,6 +291,15 @@ final class RingholdCluster implements Cluster {
     local("roll");
   }
 
+  /// Reads a key from a node over a new connection, and throws if it does not exist.
+  void requireKey(int node, String key) throws IOException {
+    var _ = HttpPage.at(port + HTTP_PORT_OFFSET + node, "/api/v1/kv/" + key);
+  }
+
+  long pid(int node) {
+    return nodes.get(node).pid();
+  }
+
   List<HttpPage> metrics() throws IOException {
     List<HttpPage> pages = new ArrayList<>();
     for (int node = 0; node < size; node++) {
@@ -309,7 +322,7 @@ final class RingholdCluster implements Cluster {
 
   long heapMibAfterGc(int node) throws IOException, InterruptedException {
     String jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();
-    var gc = new ProcessBuilder(jcmd, Long.toString(nodes.get(node).pid()), "GC.run");
+    var gc = new ProcessBuilder(jcmd, Long.toString(pid(node)), "GC.run");
     gc.redirectOutput(Redirect.DISCARD).redirectError(Redirect.INHERIT);
     if (gc.start().waitFor() != 0) {
       throw new IOException("jcmd could not collect the garbage of node-" + node);

@@ -11,8 +11,14 @@ import java.time.Duration;
 /// @param largestBytes the largest size of the storage engine's files
 /// @param settledBytes their size at the end
 /// @param took the time until the last put
+/// @param longestPause the longest time until then in which no put was acknowledged
 record TableWrites(
-    long recordBytes, long writtenBytes, long largestBytes, long settledBytes, Duration took) {
+    long recordBytes,
+    long writtenBytes,
+    long largestBytes,
+    long settledBytes,
+    Duration took,
+    Duration longestPause) {
   private static final Duration POLL = Duration.ofMillis(200);
 
   /// Compactions count as finished once the files' total size is unchanged for this many polls.
@@ -36,8 +42,10 @@ record TableWrites(
     long deadline = began + giveUp.plusSeconds(data.records() / PUTS_PER_SECOND_MIN).toNanos();
     long size = 0;
     long largest = 0;
+    var longestPause = Duration.ZERO;
     try (var monitor = new ClusterMonitor(label, cluster, writers, logs)) {
       while (monitor.succeededInAll() < data.records()) {
+        longestPause = monitor.writes().longestPause();
         largest = Math.max(largest, nextSize(cluster, monitor, deadline));
       }
     }
@@ -56,7 +64,12 @@ record TableWrites(
       }
       monitor.await("a whole cluster", giveUp, cluster::isWholeAndSettled);
       return new TableWrites(
-          monitor.succeededInAll() * data.recordBytes(), written(cluster), largest, size, took);
+          monitor.succeededInAll() * data.recordBytes(),
+          written(cluster),
+          largest,
+          size,
+          took,
+          longestPause);
     }
   }
 

@@ -88,12 +88,9 @@ final class WriteGates {
   }
 
   private static double medianRatio(List<PutsRound> ours, List<PutsRound> theirs) {
-    double[] ratios =
+    return GrowthGates.median(
         IntStream.range(0, ours.size())
-            .mapToDouble(round -> ours.get(round).puts() / theirs.get(round).puts())
-            .sorted()
-            .toArray();
-    return (ratios[(ratios.length - 1) / 2] + ratios[ratios.length / 2]) / 2;
+            .mapToDouble(round -> ours.get(round).puts() / theirs.get(round).puts()));
   }
 
   private static Row amplification(String name, TableWrites writes) {

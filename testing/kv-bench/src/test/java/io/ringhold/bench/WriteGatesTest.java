@@ -21,7 +21,7 @@ class WriteGatesTest {
 
   /// The records have 100 bytes in all.
   private static TableWrites writes(long written, long largest, long settled) {
-    return new TableWrites(100, written, largest, settled, Duration.ZERO);
+    return new TableWrites(100, written, largest, settled, Duration.ZERO, Duration.ZERO);
   }
 
   private static WriteGates.PutsRound puts(double rate, long pauseMillis, long failed) {
