@@ -10,24 +10,28 @@ STORES = ("ringhold", "etcd")
 # By the number of Go clients, where 0 stands for the Java client, and by the number of callers.
 CALLERS = {
     (64, 64): "64 Go clients with one caller each",
-    (1, 64): "64 callers in one Go client",
     (0, 64): "64 callers in one Java client",
     (1, 1): "one caller in Go",
     (0, 1): "one caller in Java",
 }
-# The titles of rows of `bench storage`, and their names in the manual.
-ENGINE_ROWS = {
-    "get, there": "get",
-    "get, not there": "get of an absent key",
-    "seek and 100 rows": "seek and 100 rows",
-    "scan of all, a row": "scan",
-    "the same backwards, a row": "reverse scan",
-    "get, there, 1/10": "get, with a cache of a tenth of the data",
-    "seek and 100 rows, 1/10": "seek and 100 rows, with that cache",
-    "get, 10 MB/s are written": "get, while 10 MB/s are written",
-    "apply, no log": "write without a log",
-    "load until settled": "load, until nothing is left to be compacted",
-}
+# The figures of the scenario beyond-memory: their names in its output and in the manual, and their formats.
+BEYOND_MEMORY_ROWS = (
+    ("load", "load, puts a second", ",.0f"),
+    ("load_pause", "longest pause in the load, s", ".2f"),
+    ("overwrite", "overwriting a tenth, puts a second", ",.0f"),
+    ("gets", "gets a second, with an empty page cache", ",.0f"),
+    ("get_p99", "their p99, ms", ".1f"),
+    ("threads", "threads", ",.0f"),
+    ("open_files", "open files and sockets", ",.0f"),
+    ("heap", "live heap, MiB", ",.0f"),
+    ("start", "start after SIGKILL under writes, s", ".1f"),
+    ("delete", "deleting half, deletes a second", ",.0f"),
+    ("overwrite_tables", "tables before the deletes, GB", ".1f"),
+    ("delete_tables", "tables after them, GB", ".1f"),
+    ("backup", "backup of the rest at full speed, s", ",.0f"),
+    ("backup_requests", "puts and gets a second meanwhile", ",.0f"),
+    ("backup_p99", "their p99, ms", ".1f"),
+)
 
 
 class Run:
@@ -77,35 +81,67 @@ def pause(finding: Finding) -> str:
 
 
 def blocks(outputs: Mapping[str, str]) -> dict[str, str]:
-    one, variants = Run(outputs["one-shard"]), Run(outputs["variants"])
-    by_shards = {1: one, 3: Run(outputs["three-shards"]), 12: Run(outputs["twelve-shards"])}
+    one, variants, large = Run(outputs["one-shard"]), Run(outputs["variants"]), Run(outputs["large"])
+    by_shards = {1: one, 12: Run(outputs["twelve-shards"])}
+    big_node = Run(outputs["beyond-memory"]).one(workload="large-beyond-memory")
     return {
-        "headline": headline(one, by_shards[3]),
+        "headline": headline(one, by_shards[12], big_node),
         "throughput": throughput(one),
-        "ycsb": ycsb(one),
+        "beyond-memory": beyond_memory(big_node),
+        "large-restarts": large_restarts(large),
+        "slow-volume": slow_volume(large.one(workload="large-cold-reads"), large.one(workload="large-slow-disk-puts")),
         "restarts": restarts(one),
         "overload": overload(one.one(workload="overload")),
-        "shards": shards(by_shards, ("put", "get")),
-        "transactions": shards(by_shards, ("transfer",)),
+        "shards": shards(by_shards, [(workload, clients) for workload in ("put", "get") for clients in (64, 0)]),
+        "transactions": shards(by_shards, [("transfer", 0)]),
         "scaling": scaling(Run(outputs["scaling"])),
         "warm-up": warm_up(one),
         "available": available(variants),
         "tls": tls(variants),
         "locks": locks(one),
         "backup": backup(json.loads(outputs["backup"])),
-        "engine": engine(outputs["engine"]),
-        "beyond-memory": beyond_memory(outputs["engine"]),
     }
 
 
-def headline(one: Run, three: Run) -> str:
+def headline(one: Run, twelve: Run, big_node: Finding) -> str:
     def medians(run: Run, clients: int, callers: int) -> list[str]:
-        return [run.ratio("etcd", workload, clients, callers).partition(" ")[0] for workload in ("put", "get")]
+        return [run.ratio("etcd", workload, clients, callers).partition(" ")[0] + " times etcd" for workload in ("put", "get")]
 
     rows = [[f"one shard, {CALLERS[kind]}", *medians(one, *kind)] for kind in ((64, 64), (0, 64), (1, 1))]
-    rows.append([f"three shards, {CALLERS[0, 64]}", *medians(three, 0, 64)])
+    rows.append([f"twelve shards, {CALLERS[64, 64]}", *medians(twelve, 64, 64)])
+    rates = (f"{big_node[name]:,.0f} a second" for name in ("overwrite_large", "gets_large"))
+    rows.append([f"one node alone, with {big_node['data_large']:.0f} GB of data and a heap of 1 GiB", *rates])
     ours, theirs = (pause(one.one(store=store, workload="failover")) for store in STORES)
-    return table(["times the rate of etcd", "puts", "linearizable gets"], rows) + f"\n\nAfter the leader is killed, writes pause for {ours}, and in etcd for {theirs}."
+    return table(["load", "puts", "linearizable gets"], rows) + f"\n\nAfter the leader is killed, writes pause for {ours}, and in etcd for {theirs}."
+
+
+def beyond_memory(found: Finding) -> str:
+    def row(name: str, title: str, form: str) -> list[str]:
+        growth = found.get(f"{name}_growth")
+        return [title, format(found[f"{name}_small"], form), format(found[f"{name}_large"], form), "" if growth is None else f"{growth:.2f}"]
+
+    head = ["one node", f"{found['data_small']:.0f} GB", f"{found['data_large']:.0f} GB", "growth"]
+    return table(head, [row(*figure) for figure in BEYOND_MEMORY_ROWS])
+
+
+def large_restarts(run: Run) -> str:
+    def row(scenario: str, title: str) -> list[str]:
+        found = run.one(workload=f"large-{scenario}")
+        whole, sent = f"{found['recovery_millis'] / 1000:.0f} s", f"{found['sent_bytes'] / 1e9:.1f} GB"
+        return [title, whole, sent, f"{found['share']:.2f}", pause(found), f"{found['errors']:,}"]
+
+    rows = [row("absence", "a follower is away for 60 s"), row("roll", "each node is away for 30 s"), row("rebuild", "a follower loses its disk")]
+    return table(["4 GB on three nodes", "whole after", "tables sent", "writers' share of their rate", "longest pause", "failed requests"], rows)
+
+
+def slow_volume(reads: Finding, puts: Finding) -> str:
+    def rates(workload: str) -> list[str]:
+        lone = reads[f"{workload}_1_caller"]
+        return [f"{lone:,.0f}", f"{lone * reads[f'{workload}_16_callers']:,.0f}", f"{lone * reads[f'{workload}_16_clients']:,.0f}"]
+
+    head = ["a second, at 4 ms for a read", "one caller", "16 callers in one client", "16 clients"]
+    writes = f"At 1 ms, one node with 6 GB sustains {puts['puts']:,.0f} puts a second, or {puts['records']:.1f} MB/s of records."
+    return table(head, [["gets", *rates("get")], ["increments", *rates("increment")]]) + f"\n\n{writes} Its longest pause is {puts['longest_pause'] / 1000:.2f} s."
 
 
 def throughput(run: Run) -> str:
@@ -115,14 +151,6 @@ def throughput(run: Run) -> str:
             ours, theirs = (run.cell(store, workload, *kind) for store in STORES)
             rows.append([f"{workload}, {name}", rate(ours), rate(theirs), run.ratio("etcd", workload, *kind), p99(ours), p99(theirs)])
     return table([f"beside etcd {next(one['version'] for one in run.findings if 'version' in one)}", "operations a second", "etcd", "times etcd", "p99, ms", "etcd's p99, ms"], rows)
-
-
-def ycsb(run: Run) -> str:
-    def columns(workload: str, callers: int) -> list[str]:
-        return [rate(run.cell("ringhold", workload, 0, callers)), run.ratio("etcd", workload, 0, callers)]
-
-    rows = [[letter.upper(), *columns(f"ycsb-{letter}", 64), *columns(f"ycsb-{letter}", 1)] for letter in "abcdef"]
-    return table(["workload", "64 callers, operations a second", "times etcd", "one caller, operations a second", "times etcd"], rows)
 
 
 def locks(run: Run) -> str:
@@ -155,14 +183,15 @@ def overload(found: Finding) -> str:
     return table(["under overload", "Ringhold"], rows)
 
 
-def shards(runs: Mapping[int, Run], workloads: Sequence[str]) -> str:
+def shards(runs: Mapping[int, Run], loads: Sequence[tuple[str, int]]) -> str:
+    """Each load is a workload, and the number of Go clients that its 64 callers use."""
     rows = []
-    for workload in workloads:
+    for workload, clients in loads:
         for count, run in runs.items():
-            ours = run.cell("ringhold", workload)
-            processor = f"{ours['server_cpu_micros_per_operation']:,.0f}"
-            rows.append([f"{workload}, {count} {'shard' if count == 1 else 'shards'}", rate(ours), run.ratio("etcd", workload), p99(ours), processor])
-    return table([CALLERS[0, 64], "operations a second", "times etcd", "p99, ms", "processor time of the servers, µs"], rows)
+            ours = run.cell("ringhold", workload, clients)
+            name = f"{workload}, {CALLERS[clients, 64]}"
+            rows.append([name, count, rate(ours), run.ratio("etcd", workload, clients), p99(ours), f"{ours['server_cpu_micros_per_operation']:,.0f}"])
+    return table(["load", "shards", "operations a second", "times etcd", "p99, ms", "processor time of the servers, µs"], rows)
 
 
 def scaling(run: Run) -> str:
@@ -190,42 +219,16 @@ def warm_up(run: Run) -> str:
 
 
 def available(run: Run) -> str:
-    rows = [
-        [f"{workload}, {CALLERS[clients, 64]}", *(rate(run.cell(store, workload, clients)) for store in ("available", "ringhold"))]
-        for clients in (64, 0)
-        for workload in ("put", "get")
-    ]
-    return table(["operations a second", "AVAILABLE", "STRONG, three shards"], rows)
+    rows = [[f"{workload}s a second", *(rate(run.cell(store, workload)) for store in ("available", "ringhold"))] for workload in ("put", "get")]
+    return table([CALLERS[0, 64], "AVAILABLE", "STRONG, one shard"], rows)
 
 
 def tls(run: Run) -> str:
-    rows = [
-        [f"{workload}, {CALLERS[clients, 64]}", rate(run.cell("tls", workload, clients)), run.ratio("ringhold", workload, clients)]
-        for clients in (64, 0)
-        for workload in ("put", "get")
-    ]
-    return table(["three shards", "operations a second with TLS", "share of the plain cluster's rate"], rows)
+    rows = [[workload, rate(run.cell("tls", workload)), run.ratio("ringhold", workload)] for workload in ("put", "get")]
+    return table([CALLERS[0, 64], "operations a second with TLS", "share of the plain cluster's rate"], rows)
 
 
 def backup(found: Finding) -> str:
     rows = [[step, f"{found[f'{step}, s']} s", f"{found[f'{step}, peak MiB of kv']:.0f} MiB"] for step in ("backup", "verify", "restore")]
     rows += [["one `cp` of the repository, and `sync`", f"{found['cp and sync, s']} s", ""], ["three such copies", f"{found['3 x cp and sync, s']} s", ""]]
     return table([f"{found['GB']} GB", "time", "peak resident memory of `kv`"], rows)
-
-
-def engine_rows(output: str, section: str) -> dict[str, tuple[float, float]]:
-    """Returns our mean in nanoseconds and the ratio to RocksDB, by the title of the row."""
-    text = output.partition(f"\n{section}: ")[2].partition("\n\n")[0]
-    rows = re.findall(r"^(\S.*?) *\| *([\d,]+) .*\| ([\d.]+) x", text, re.MULTILINE)
-    return {title: (float(mean.replace(",", "")), float(ratio)) for title, mean, ratio in rows}
-
-
-def engine(output: str) -> str:
-    small, large = engine_rows(output, "RANDOM"), engine_rows(output, "LARGE")
-    rows = [[name, f"{small[title][1]:.2f}", f"{large[title][1]:.2f}", f"{small[title][0] / 1000:.2f}"] for title, name in ENGINE_ROWS.items()]
-    return table(["times as fast as RocksDB", "16 + 100 B", "16 B + 8 KiB", "µs for 16 + 100 B"], rows)
-
-
-def beyond_memory(output: str) -> str:
-    rows = [[ENGINE_ROWS[title.removesuffix(", 10 x")], f"{ratio:.2f}", f"{mean / 1000:.1f}"] for title, (mean, ratio) in engine_rows(output, "BEYOND_MEMORY").items()]
-    return table(["beyond memory", "times as fast as RocksDB", "µs"], rows)

@@ -122,7 +122,7 @@ groups:
     annotations:
       summary: "{{ $labels.namespace }}/{{ $labels.pod }}: the data disk is nearly full"
       description: >-
-        Less than 15 % or less than 1 GiB is free. Everything still works. Below 256 MiB the node takes no more writes.
+        Less than 15 % or less than 1 GiB is free. Everything still works. Below its reserve, 256 MiB by default, the node refuses new data.
         Increase spec.storage.size if the storage class allows it, add nodes (spec.replicas), or delete data.
       runbook: docs/operations.md#ringholddisklow
   - alert: RingholdDiskCritical
@@ -130,9 +130,9 @@ groups:
     for: 1m
     labels: {severity: critical}
     annotations:
-      summary: "{{ $labels.namespace }}/{{ $labels.pod }}: the data disk is full, and the node takes no writes"
+      summary: "{{ $labels.namespace }}/{{ $labels.pod }}: the data disk is full, and the node refuses new data"
       description: >-
-        The node refuses writes with DISK_FULL and passes its leaderships to other nodes. Reads work, and nothing is
+        The node refuses new data with DISK_FULL and passes its leaderships to other nodes. Reads and deletes work, and nothing is
         lost. Writes work again as soon as there is space: enlarge the volume, add nodes, or delete data.
       runbook: docs/operations.md#ringholddiskcritical
   - alert: RingholdDiskFillsSoon

@@ -315,7 +315,7 @@ public final class KvClusterSpec {
     Required,
     /// The pods are spread if possible, and are scheduled anyway if not.
     Preferred,
-    /// No. Pods can run anywhere.
+    /// The pods can run anywhere.
     Ignored
   }
 
@@ -374,7 +374,7 @@ public final class KvClusterSpec {
   public enum Mode {
     /// The operator replaces lost disks or rebalances shards by itself.
     Auto,
-    /// You.
+    /// The operator does so only when you ask for it.
     Manual
   }
 
