@@ -128,7 +128,7 @@ spec:
                     minimum: 1.0
                     type: "integer"
                   mode:
-                    description: "Auto: the operator replaces a lost disk. Manual: only when you name it in replaceDisks.\nAuto: The operator replaces lost disks or rebalances shards by itself.\nManual: You.\nDefault: Auto"
+                    description: "Auto: the operator replaces a lost disk. Manual: only when you name it in replaceDisks.\nAuto: The operator replaces lost disks or rebalances shards by itself.\nManual: The operator does so only when you ask for it.\nDefault: Auto"
                     default: "Auto"
                     enum:
                     - "Auto"
@@ -2041,7 +2041,7 @@ spec:
                     minimum: 0.0
                     type: "integer"
                   mode:
-                    description: "Auto: the operator moves shards so that all members have equal load, for example after new members have joined. Manual: you do it with kv rebalance.\nAuto: The operator replaces lost disks or rebalances shards by itself.\nManual: You.\nDefault: Auto"
+                    description: "Auto: the operator moves shards so that all members have equal load, for example after new members have joined. Manual: you do it with kv rebalance.\nAuto: The operator replaces lost disks or rebalances shards by itself.\nManual: The operator does so only when you ask for it.\nDefault: Auto"
                     default: "Auto"
                     enum:
                     - "Auto"
@@ -2797,7 +2797,7 @@ spec:
                   hosts: "Required"
                 properties:
                   hosts:
-                    description: "Whether each member runs on its own machine.\nRequired: The pods must be spread. A pod waits until there is a suitable machine.\nPreferred: The pods are spread if possible, and are scheduled anyway if not.\nIgnored: No. Pods can run anywhere.\nDefault: Required"
+                    description: "Whether each member runs on its own machine.\nRequired: The pods must be spread. A pod waits until there is a suitable machine.\nPreferred: The pods are spread if possible, and are scheduled anyway if not.\nIgnored: The pods can run anywhere.\nDefault: Required"
                     default: "Required"
                     enum:
                     - "Ignored"
@@ -2810,7 +2810,7 @@ spec:
                     minimum: 1.0
                     type: "integer"
                   zones:
-                    description: "Whether the members are spread evenly over the zones. The label topology.kubernetes.io/zone of a machine names its zone.\nRequired: The pods must be spread. A pod waits until there is a suitable machine.\nPreferred: The pods are spread if possible, and are scheduled anyway if not.\nIgnored: No. Pods can run anywhere.\nDefault: Preferred"
+                    description: "Whether the members are spread evenly over the zones. The label topology.kubernetes.io/zone of a machine names its zone.\nRequired: The pods must be spread. A pod waits until there is a suitable machine.\nPreferred: The pods are spread if possible, and are scheduled anyway if not.\nIgnored: The pods can run anywhere.\nDefault: Preferred"
                     default: "Preferred"
                     enum:
                     - "Ignored"

@@ -38,13 +38,14 @@ import org.junit.jupiter.params.provider.MethodSource;
 final class UpgradeE2E {
   private static final long SEED = Long.getLong("ringhold.seed", System.nanoTime());
   private static final String TODAYS_CHART = "../helm/kv-operator";
-  private static final Path BUILD =
+  private static final Path BUILD_PROPERTIES =
       Path.of("../kv-server/src/main/resources/ringhold-build.properties");
 
-  /// The checker's keys are left out, because it writes until the end, and some of them expire.
+  /// The keys of `kv verify` are left out, because it writes until the end, and some of them
+  /// expire.
   private static final List<String> COMPARED_PREFIXES = List.of("pkg/", "go/", "python/");
 
-  /// @param tag of its images
+  /// @param tag the tag of the release's images
   /// @param chart the directory of its operator's Helm chart
   private record Release(String tag, String chart) {}
 
@@ -110,7 +111,12 @@ final class UpgradeE2E {
             apiVersion: ringhold.io/v1alpha1
             kind: KvBackupSchedule
             metadata: {name: nightly}
-            spec: {cluster: %s, mibPerSecond: 0, repository: {url: "%s", secretName: backup}}
+            spec:
+              cluster: %s
+              # Only the test starts backups, so it knows which version has made each.
+              schedule: "0 0 29 2 *"
+              mibPerSecond: 0
+              repository: {url: "%s", secretName: backup}
             """
                 .formatted(TestCluster.NAME, repository))
         .inNamespace(cluster.namespace)
@@ -234,7 +240,7 @@ final class UpgradeE2E {
 
   private static int featureLevelOfThisBuild() throws IOException {
     var build = new Properties();
-    build.load(new StringReader(Files.readString(BUILD)));
+    build.load(new StringReader(Files.readString(BUILD_PROPERTIES)));
     return Integer.parseInt(build.getProperty("feature-level"));
   }
 

@@ -16,7 +16,7 @@ import java.util.SortedMap;
 /// @param markerId the id of the keyspace that gets the [InstallRecord]
 record SliceTableWriter(Replay replay, SortedMap<Integer, Keyspace> saved, int markerId) {
   /// The highest version that a restore may give a key. It leaves room for 2^50 later writes below
-  /// 2^53, from which on the numbers of JSON lose digits in JavaScript and other languages.
+  /// 2^53. Larger JSON numbers lose digits in JavaScript and other languages.
   private static final long VERSION_MAX = (1L << 53) - (1L << 50);
 
   /// Whether the sum of the two versions leaves the shard room for its later writes. Versions begin

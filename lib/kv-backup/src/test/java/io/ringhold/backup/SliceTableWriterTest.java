@@ -8,9 +8,13 @@ class SliceTableWriterTest {
   /// A recovery continues the versions at the time in microseconds.
   private static final long AFTER_RECOVERY = 1_800_000_000_000_000L;
 
+  /// After a trillion more writes, a double could not hold this version exactly.
+  private static final long NEARLY_INEXACT = (1L << 53) - 1_000_000_000_000L;
+
   @Test
-  void repeatedRestoresStopAddingVersionsBeforeTheyOverflow() {
+  void repeatedRestoresStopAddingVersionsWhileJsonStillKeepsTheirDigits() {
     assertThat(SliceTableWriter.versionsFit(AFTER_RECOVERY, AFTER_RECOVERY)).isTrue();
-    assertThat(SliceTableWriter.versionsFit(3 * AFTER_RECOVERY, 3 * AFTER_RECOVERY)).isFalse();
+    assertThat(SliceTableWriter.versionsFit(AFTER_RECOVERY, NEARLY_INEXACT - AFTER_RECOVERY))
+        .isFalse();
   }
 }

@@ -50,9 +50,13 @@ public record EngineOptions(
   /// The indexes of all tables should fit into the block cache divided by this.
   private static final int INDEX_SHARE = 4;
 
-  /// The most that blocks grow. Beyond 16 KiB, a get would spend too long on decompressing a block,
-  /// and a few hot keys would fill the cache.
+  /// The largest factor by which blocks grow, which gives 16 KiB by default. With larger blocks a
+  /// get would spend too long on decompressing one.
   private static final int BLOCK_GROWTH_MAX = 4;
+
+  /// Blocks grow only while the block cache holds this many. The tenth of it that takes new blocks
+  /// must keep the hundreds that are prefetched for the Raft log until they are used.
+  private static final int CACHED_BLOCKS_MIN = 4_096;
 
   /// Checks the limits, which keep a table's entry count, index size and filter size within an int.
   public EngineOptions {
@@ -120,15 +124,14 @@ public record EngineOptions(
   /// `tableBytes` in all. Larger blocks keep the indexes in the block cache, so that a get needs
   /// one read of the disk instead of three (ADR 57).
   int blockBytesFor(long tableBytes) {
-    if (blockCacheBytes == 0) {
-      return blockBytesMin;
-    }
     long blocksMax = blockCacheBytes / INDEX_SHARE / INDEX_BYTES_PER_BLOCK;
-    int growth = 1;
-    while (growth < BLOCK_GROWTH_MAX && tableBytes / growth / blockBytesMin > blocksMax) {
-      growth *= 2;
+    long bytesMax =
+        Math.min((long) BLOCK_GROWTH_MAX * blockBytesMin, blockCacheBytes / CACHED_BLOCKS_MIN);
+    int bytes = blockBytesMin;
+    while (2L * bytes <= bytesMax && tableBytes / bytes > blocksMax) {
+      bytes *= 2;
     }
-    return Math.min(growth * blockBytesMin, BLOCK_BYTES_LIMIT);
+    return Math.min(bytes, BLOCK_BYTES_LIMIT);
   }
 
   /// Returns the disk space that a compaction must leave free for flushes that run meanwhile.

@@ -356,7 +356,8 @@ public final class Shard implements AutoCloseable {
         : OptionalLong.empty();
   }
 
-  /// Closes without a flush. Waits for background work on this shard; open snapshots stay readable.
+  /// Closes without a flush, and waits for background work on this shard. Open snapshots stay
+  /// readable until the shard's directory is opened again, replaced or dropped.
   @Override
   public void close() {
     closing.lock();

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringhold.bytes.Bytes;
 import io.ringhold.storage.io.MemoryFileSystem;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Random;
 import org.junit.jupiter.api.AutoClose;
@@ -11,14 +12,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// The small twin of the bench's scenario `beyond-memory`: what a get costs must not grow with the
-/// data. A block of the smallest size holds four records here too, and the cache has as many bytes
-/// for each record of the large shard.
+/// What a get costs must not grow with the data. The bench's scenario `beyond-memory` checks that
+/// with 30 GB. As there, a block of the smallest size holds four records here, and the cache has
+/// less than 6 bytes for each record.
 class BeyondMemoryTest {
-  private static final int RECORDS = 100_000;
-  private static final int GETS = 10_000;
+  private static final int RECORDS = 200_000;
+  private static final int GETS = 20_000;
   private static final EngineOptions OPTIONS =
-      new EngineOptions(1 << 20, 2 << 20, 560_000, 256, 256 << 10, 4, 4 << 20, Duration.ZERO);
+      new EngineOptions(1 << 20, 2 << 20, 1_120_000, 64, 64 << 10, 4, 1 << 20, Duration.ZERO);
 
   private final Random random = new Random(1);
   private final MemoryFileSystem files = new MemoryFileSystem();
@@ -55,6 +56,7 @@ class BeyondMemoryTest {
   @CsvSource({
     " 384,    900,  4",
     " 384,   1100,  8",
+    " 384,  30000,  8",
     "1024,   3000,  4",
     "1024,   6000,  8",
     "1024,  30000, 16",
@@ -67,10 +69,8 @@ class BeyondMemoryTest {
 
   private void load(int from, int to) {
     for (int record = from; record < to; record++) {
-      byte[] value = new byte[40];
-      random.nextBytes(value);
-      shard.write(new WriteBatch().put(key(record), Bytes.wrap(value)));
-      if (record % 2_500 == 2_499) {
+      shard.write(new WriteBatch().put(key(record), Bytes.EMPTY));
+      if (record % 5_000 == 4_999) {
         shard.flush(Bytes.EMPTY);
         background.runAll();
       }
@@ -88,6 +88,6 @@ class BeyondMemoryTest {
   }
 
   private static Bytes key(int record) {
-    return Bytes.utf8("%016x".formatted(record * 0x9E3779B97F4A7C15L));
+    return Bytes.wrap(ByteBuffer.allocate(8).putLong(record * 0x9E3779B97F4A7C15L).array());
   }
 }

@@ -51,8 +51,6 @@ class CacheTest {
   @Test
   void whatReadersHadIsThereAfterItWasMergedThoughTheCacheIsFull() {
     useCacheOf(60_000);
-    // The second merge writes blocks of the size that this much data keeps.
-    merge();
     merge();
     readAll(KEYS);
     for (int i = 0; i < 4; i++) {

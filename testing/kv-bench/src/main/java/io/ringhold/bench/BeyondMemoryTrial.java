@@ -44,7 +44,7 @@ final class BeyondMemoryTrial {
       Duration writing = options.duration(1).multipliedBy(DURATIONS_BEFORE_KILL);
       add(
           inTurns(ROUNDS, node -> node.killAndStart(writing))
-              .judge("start", "s", BeyondMemoryTrial::seconds));
+              .requireNoGrowth("start", "s", BeyondMemoryTrial::seconds));
       delete();
       backUp();
       add(
@@ -69,10 +69,15 @@ final class BeyondMemoryTrial {
     var _ = inTurns(1, node -> node.readCold(options.baseline().multipliedBy(2)));
     var rounds = inTurns(ROUNDS, node -> node.readCold(options.duration(1)));
     add(rounds.report("gets", "a second", Round::perSecond));
-    add(rounds.judge("get-p99", "ms", Round::p99Millis));
-    add(rounds.judge("threads", "threads", Round::threads));
-    add(rounds.judge("open-files", "files and sockets", Round::openFiles));
-    add(inTurns(1, SingleNode::liveHeapMib).judge("heap", "MiB live", Long::doubleValue));
+    // Gets that the page cache has answered would say nothing about data beyond memory.
+    add(
+        rounds.report("get-disk", "KiB for each get", round -> round.diskBytes() / 1024).stream()
+            .map(row -> row.atLeast(2))
+            .toList());
+    add(rounds.requireNoGrowth("get-p99", "ms", Round::p99Millis));
+    add(rounds.requireNoGrowth("threads", "threads", Round::threads));
+    add(rounds.requireNoGrowth("open-files", "files and sockets", Round::openFiles));
+    add(inTurns(1, SingleNode::liveHeapMib).requireNoGrowth("heap", "MiB live", Long::doubleValue));
   }
 
   private void delete() throws IOException, InterruptedException, ExecutionException {
@@ -90,7 +95,7 @@ final class BeyondMemoryTrial {
     long miscounted = 0;
     for (SingleNode node : nodes) {
       miscounted += Math.abs(node.countKeys() - node.kept().records());
-      node.verifyBackup();
+      node.wipeAndVerifyBackup();
     }
     add(List.of(Row.of("miscounted", (double) miscounted, "keys too many or too few").atMost(0)));
   }

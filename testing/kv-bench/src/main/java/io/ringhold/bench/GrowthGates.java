@@ -22,7 +22,7 @@ record GrowthGates<T>(List<T> small, List<T> large) {
   }
 
   /// Returns the rows of [#report], and one that fails if the figure has grown with the data.
-  List<Row> judge(String name, String unit, ToDoubleFunction<T> figure) {
+  List<Row> requireNoGrowth(String name, String unit, ToDoubleFunction<T> figure) {
     double growth =
         median(
             IntStream.range(0, small.size())

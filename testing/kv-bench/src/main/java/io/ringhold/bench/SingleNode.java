@@ -16,12 +16,20 @@ final class SingleNode implements AutoCloseable {
   private static final String HEAP = "-Xmx1g";
   private static final int READERS = 16;
   private static final Pattern COUNT = Pattern.compile("\"count\":(\\d+)");
+  private static final Pattern READ_BYTES = Pattern.compile("read_bytes: (\\d+)");
 
   /// What the clients saw in one round of requests, and what the node's process held at its end.
-  record Round(double perSecond, double p99Millis, long threads, long openFiles) {}
+  ///
+  /// @param p99Millis not a number if no request was answered
+  /// @param diskBytes what the process read from the disk for each request, not from the page cache
+  record Round(
+      double perSecond, double p99Millis, double diskBytes, long threads, long openFiles) {}
 
   /// @param clients the requests that were served meanwhile
   record Backup(Duration took, Round clients, Duration longestPause) {}
+
+  /// The beginning of a round.
+  private record Mark(long nanos, long diskBytes) {}
 
   private final String label;
   private final Dataset data;
@@ -92,31 +100,49 @@ final class SingleNode implements AutoCloseable {
   Round readCold(Duration time) throws IOException, InterruptedException, ExecutionException {
     ClusterFiles.evictFromPageCache(cluster.directory(), 0);
     RunningLoad load = callers.startLoad(new Cell(Workload.GET, READERS, 1));
-    long began = System.nanoTime();
+    Mark began = mark();
     load.measure();
     Thread.sleep(time);
     return end(load, began);
   }
 
-  private Round end(RunningLoad load, long beganNanos)
+  private Round end(RunningLoad load, Mark began)
       throws IOException, InterruptedException, ExecutionException {
     load.stop();
-    long nanos = System.nanoTime() - beganNanos;
+    Mark ended = mark();
     long threads = entriesOfProcess("task");
     long openFiles = entriesOfProcess("fd");
     Tally tally = load.tally();
     failed += tally.allErrors;
+    long count = tally.nanos.getTotalCount();
     return new Round(
-        tally.nanos.getTotalCount() * 1e9 / nanos,
-        tally.nanos.getValueAtPercentile(99) / 1e6,
+        count * 1e9 / (ended.nanos() - began.nanos()),
+        count == 0 ? Double.NaN : tally.nanos.getValueAtPercentile(99) / 1e6,
+        (double) (ended.diskBytes() - began.diskBytes()) / count,
         threads,
         openFiles);
   }
 
+  private Mark mark() throws IOException {
+    return new Mark(System.nanoTime(), number(READ_BYTES, Files.readString(ofProcess("io"))));
+  }
+
   private long entriesOfProcess(String directory) throws IOException {
-    try (var entries = Files.list(Path.of("/proc", Long.toString(cluster.pid(0)), directory))) {
+    try (var entries = Files.list(ofProcess(directory))) {
       return entries.count();
     }
+  }
+
+  private Path ofProcess(String file) {
+    return Path.of("/proc", Long.toString(cluster.pid(0)), file);
+  }
+
+  private static long number(Pattern pattern, String text) throws IOException {
+    var found = pattern.matcher(text);
+    if (!found.find()) {
+      throw new IOException("expected %s in: %s".formatted(pattern, text));
+    }
+    return Long.parseLong(found.group(1));
   }
 
   long liveHeapMib() throws IOException, InterruptedException {
@@ -130,14 +156,18 @@ final class SingleNode implements AutoCloseable {
     try (var writers = clusters.callers(cluster, data, 1)) {
       writers.startPuts(LargeClusters.WRITERS);
       Thread.sleep(writing);
-      failed += writers.progress().failed();
+      GoCallers.Progress puts = writers.progress();
+      if (puts.succeeded() == 0) {
+        throw new IOException("the %s node acknowledged no put before its kill".formatted(label));
+      }
+      failed += puts.failed();
       cluster.kill(0);
     }
     ProcessHandle.of(cluster.pid(0)).ifPresent(process -> process.onExit().join());
     ClusterFiles.evictFromPageCache(cluster.directory(), 0);
     long began = System.nanoTime();
     cluster.restart(0);
-    // Scattering leaves the key of record 0 as it is.
+    // The Go load scatters keys by a multiplication, so only record 0 has its usual key.
     cluster.requireKey(0, new String(new Records(1).key(0), US_ASCII));
     return Duration.ofNanos(System.nanoTime() - began);
   }
@@ -146,29 +176,24 @@ final class SingleNode implements AutoCloseable {
   Backup backUpWhileServing() throws IOException, InterruptedException, ExecutionException {
     try (var clients = clusters.callers(cluster, kept(), 1)) {
       RunningLoad load = clients.startLoad(new Cell(Workload.MIX, READERS, 1));
-      long began = System.nanoTime();
+      Mark began = mark();
       load.measure();
       var _ =
           cluster.administer(
               "backup", "create", backups.toString(), "--rate=0", "--key-file=" + backupKey);
-      var took = Duration.ofNanos(System.nanoTime() - began);
+      var took = Duration.ofNanos(System.nanoTime() - began.nanos());
       Duration longestPause = clients.progress().longestPause();
       return new Backup(took, end(load, began), longestPause);
     }
   }
 
   long countKeys() throws IOException, InterruptedException {
-    String answer = cluster.administer("count");
-    var count = COUNT.matcher(answer);
-    if (!count.find()) {
-      throw new IOException("kv count printed no count: " + answer);
-    }
-    return Long.parseLong(count.group(1));
+    return number(COUNT, cluster.administer("count"));
   }
 
   /// Throws unless the backup passes `kv backup verify`. It first stops the node and deletes its
   /// data, to make room for the copy that the command makes.
-  void verifyBackup() throws IOException, InterruptedException {
+  void wipeAndVerifyBackup() throws IOException, InterruptedException {
     ClusterFiles.keepLogs(cluster.directory(), 1, clusters.logs());
     cluster.stop(0);
     cluster.wipe(0);

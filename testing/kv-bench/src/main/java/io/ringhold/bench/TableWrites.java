@@ -5,6 +5,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 
 /// What puts have cost the tables of a node, from the start of its process until it has settled.
+/// Deletes count as puts of the records that they delete.
 ///
 /// @param recordBytes the keys and values of the acknowledged puts
 /// @param writtenBytes the files that flushes and compactions wrote

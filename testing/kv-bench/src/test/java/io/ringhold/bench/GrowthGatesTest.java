@@ -14,7 +14,9 @@ class GrowthGatesTest {
     var rounds = new GrowthGates<>(List.of(10.0, 100.0, 10.0), List.of(10.0, second, 900.0));
     var result =
         new DiskResult(
-            "ringhold", DiskScenario.BEYOND_MEMORY, rounds.judge("start", "s", Double::valueOf));
+            "ringhold",
+            DiskScenario.BEYOND_MEMORY,
+            rounds.requireNoGrowth("start", "s", Double::valueOf));
 
     assertThat(result.passed()).isEqualTo(passes);
     assertThat(result.json()).contains("\"start_small\":10.000");

@@ -11,7 +11,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 
 /// Makes the file reads of virtual threads on a bounded pool of I/O threads (ADR 50).
@@ -51,7 +50,8 @@ public final class ReadPool {
   private final Semaphore refusableQueue = new Semaphore(IN_FLIGHT_MAX);
   private final Semaphore refusableSlots = new Semaphore(SLOTS, true);
   private final Semaphore otherSlots = new Semaphore(SLOTS, true);
-  private final AtomicLong pooledUntilNanos;
+  private final AtomicLong readsPooledUntilNanos;
+  private final AtomicLong opensPooledUntilNanos;
   private final AtomicInteger inFlight = new AtomicInteger();
   private final LongAdder waits = new LongAdder();
   private final LongAdder waitNanos = new LongAdder();
@@ -66,7 +66,8 @@ public final class ReadPool {
     this.nanos = nanos;
     this.beforeWait = beforeWait;
     carriers = new Semaphore(carriersMax);
-    pooledUntilNanos = new AtomicLong(nanos.getAsLong());
+    readsPooledUntilNanos = new AtomicLong(nanos.getAsLong());
+    opensPooledUntilNanos = new AtomicLong(nanos.getAsLong());
     var factory =
         Thread.ofPlatform()
             .daemon()
@@ -88,46 +89,46 @@ public final class ReadPool {
     return new ReadStats(waits.sum(), waitNanos.sum(), inFlight.get(), refused.sum());
   }
 
-  /// Opens a file, on this thread if a carrier can be spared, also while reads are slow. A large
-  /// node opens a table's file again for most gets, and the kernel has its name and inode cached.
+  /// Opens a file like [#read], but only slow opens send it to the pool, and slow reads do not. A
+  /// large node opens a table's file again for most gets, and the kernel usually has it cached.
   <T> T open(Read<T> open) throws IOException {
-    return run(0, open, _ -> true);
+    return run(0, open, opensPooledUntilNanos);
   }
 
   /// Runs a file read of `bytes` bytes, on this thread or in the pool. An interrupt does not end
   /// the read, and stays set.
   <T> T read(int bytes, Read<T> read) throws IOException {
-    return run(bytes, read, now -> now - pooledUntilNanos.get() >= 0);
+    return run(bytes, read, readsPooledUntilNanos);
   }
 
-  private <T> T run(int bytes, Read<T> read, LongPredicate isQuickAt) throws IOException {
+  private <T> T run(int bytes, Read<T> read, AtomicLong pooledUntilNanos) throws IOException {
     if (!Thread.currentThread().isVirtual()) {
       return read.make();
     }
     long askedAtNanos = nanos.getAsLong();
-    if (isQuickAt.test(askedAtNanos) && carriers.tryAcquire()) {
+    Read<T> timed = () -> timed(read, askedAtNanos, pooledUntilNanos);
+    if (askedAtNanos - pooledUntilNanos.get() >= 0 && carriers.tryAcquire()) {
       try {
-        return timed(read, askedAtNanos, askedAtNanos);
+        return timed.make();
       } finally {
         carriers.release();
       }
     }
     if (!ReadMode.REFUSABLE.isCurrent()) {
-      return pooled(otherSlots, bytes, read, askedAtNanos);
+      return pooled(otherSlots, bytes, timed);
     }
     if (!refusableQueue.tryAcquire()) {
       refused.increment();
       throw new ReadRefusedException(IN_FLIGHT_MAX + " reads wait for the disk");
     }
     try {
-      return pooled(refusableSlots, bytes, read, askedAtNanos);
+      return pooled(refusableSlots, bytes, timed);
     } finally {
       refusableQueue.release();
     }
   }
 
-  private <T> T pooled(Semaphore slots, int bytes, Read<T> read, long askedAtNanos)
-      throws IOException {
+  private <T> T pooled(Semaphore slots, int bytes, Read<T> read) throws IOException {
     beforeWait.run();
     int taken = Math.min(SLOTS, 1 + bytes / BYTES_PER_SLOT);
     inFlight.incrementAndGet();
@@ -136,7 +137,7 @@ public final class ReadPool {
       var result = new CompletableFuture<T>();
       threads.execute(() -> {
         try {
-          result.complete(timed(read, askedAtNanos, nanos.getAsLong()));
+          result.complete(read.make());
         } catch (IOException | RuntimeException | Error e) {
           result.completeExceptionally(e);
         }
@@ -156,7 +157,9 @@ public final class ReadPool {
     }
   }
 
-  private <T> T timed(Read<T> read, long askedAtNanos, long beganAtNanos) throws IOException {
+  private <T> T timed(Read<T> read, long askedAtNanos, AtomicLong pooledUntilNanos)
+      throws IOException {
+    long beganAtNanos = nanos.getAsLong();
     T result = read.make();
     long now = nanos.getAsLong();
     long took = now - beganAtNanos;

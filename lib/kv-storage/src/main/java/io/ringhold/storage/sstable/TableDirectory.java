@@ -11,7 +11,7 @@ public final class TableDirectory {
   private final FileSystem files;
   private final Path path;
   private final TableCache tableCache;
-  private boolean left;
+  private volatile boolean left;
 
   public TableDirectory(FileSystem files, Path path, TableCache tableCache) {
     this.files = files;
@@ -24,7 +24,8 @@ public final class TableDirectory {
     left = true;
   }
 
-  synchronized boolean isLeft() {
+  /// Takes no lock, because gets call it, and must not wait while [#delete] unlinks a large file.
+  boolean isLeft() {
     return left;
   }
 

@@ -48,15 +48,13 @@ class ReadPoolTest {
   }
 
   @Test
-  void aFileIsOpenedWithoutThePoolWhileReadsAreSlowButOnlyOnASpareCarrier() throws Exception {
-    Callable<Object> isOpenedByItself = () -> pool.open(() -> Thread.currentThread().isVirtual());
+  void opensGoToThePoolAfterASlowOpenButNotAfterASlowRead() throws Exception {
+    Callable<Object> isOpenPooled = () -> pool.open(() -> !Thread.currentThread().isVirtual());
     slowRead();
-    assertThat(start(isOpenedByItself).get()).isEqualTo(true);
+    assertThat(start(isOpenPooled).get()).isEqualTo(false);
 
-    now.addAndGet(Duration.ofSeconds(1).toNanos());
-    var _ = start(() -> stalledRead(1));
-    begun.acquire();
-    assertThat(start(isOpenedByItself).get()).isEqualTo(false);
+    start(() -> pool.open(() -> now.addAndGet(SLOW_NANOS))).get();
+    assertThat(start(isOpenPooled).get()).isEqualTo(true);
   }
 
   @Test
