@@ -57,7 +57,8 @@ final class UpgradeE2E {
   @AutoClose private final KubernetesClient client = new KubernetesClientBuilder().build();
 
   private static Stream<Release> releases() {
-    return Stream.of(requireNonNull(System.getenv("RINGHOLD_E2E_RELEASES")).strip().split("\n"))
+    return requireNonNull(System.getenv("RINGHOLD_E2E_RELEASES"))
+        .lines()
         .map(line -> line.split(" ", 2))
         .map(words -> new Release(words[0], words[1]));
   }

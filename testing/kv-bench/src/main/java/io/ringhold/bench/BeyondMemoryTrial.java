@@ -14,8 +14,10 @@ final class BeyondMemoryTrial {
   private static final int MEGABYTES = 30_000;
   private static final int ROUNDS = 11;
 
-  /// The nodes take puts for so many times `--duration` before each kill.
-  private static final int DURATIONS_BEFORE_KILL = 3;
+  private static final int ROUND_SECONDS = 3;
+
+  /// The large node has so many times the data of the small one.
+  private static final int FACTOR = 10;
 
   private interface Step<T> {
     T take(SingleNode node) throws IOException, InterruptedException, ExecutionException;
@@ -34,14 +36,15 @@ final class BeyondMemoryTrial {
   List<Row> run() throws IOException, InterruptedException, ExecutionException {
     var data = new Dataset(1, options.records(MEGABYTES), LargeOptions.VALUE_BYTES, 0);
     try (var small =
-            new SingleNode("small", data.first(data.records() / 10), clusters, options.giveUp());
+            new SingleNode(
+                "small", data.first(data.records() / FACTOR), clusters, options.giveUp());
         var large = new SingleNode("large", data, clusters, options.giveUp())) {
       nodes.addAll(List.of(small, large));
       add(inTurns(1, SingleNode::data).report("data", "GB", records -> records.bytes() / 1e9));
       write("load", SingleNode::load);
       write("overwrite", SingleNode::overwriteATenth);
       read();
-      Duration writing = options.duration(1).multipliedBy(DURATIONS_BEFORE_KILL);
+      Duration writing = options.duration(ROUND_SECONDS);
       add(
           inTurns(ROUNDS, node -> node.killAndStart(writing))
               .requireNoGrowth("start", "s", BeyondMemoryTrial::seconds));
@@ -65,9 +68,11 @@ final class BeyondMemoryTrial {
   }
 
   private void read() throws IOException, InterruptedException, ExecutionException {
-    // This compiles the read path, and fills the block caches.
-    var _ = inTurns(1, node -> node.readCold(options.baseline().multipliedBy(2)));
-    var rounds = inTurns(ROUNDS, node -> node.readCold(options.duration(1)));
+    // Both nodes read the same share of their records, so that their block caches are equally cold.
+    Duration warmUp = options.baseline().multipliedBy(2);
+    var _ = nodes.getLast().readCold(warmUp.multipliedBy(FACTOR));
+    var _ = nodes.getFirst().readCold(warmUp);
+    var rounds = inTurns(ROUNDS, node -> node.readCold(options.duration(ROUND_SECONDS)));
     add(rounds.report("gets", "a second", Round::perSecond));
     // Gets that the page cache has answered would say nothing about data beyond memory.
     add(

@@ -32,7 +32,7 @@ final class LargeOptions {
       names = "--duration",
       paramLabel = "SECONDS",
       description =
-          "LARGE: how long a rate is measured. Default: 4 for each rate of cold-reads, 1 for each round of beyond-memory, and 120 in slow-disk-puts.")
+          "LARGE: how long a rate is measured. Default: 4 for each rate of cold-reads, 3 for each round of beyond-memory, and 120 in slow-disk-puts.")
   private @Nullable Double duration;
 
   @Option(

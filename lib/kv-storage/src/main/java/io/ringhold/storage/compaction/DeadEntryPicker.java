@@ -2,12 +2,14 @@ package io.ringhold.storage.compaction;
 
 import io.ringhold.storage.entry.Entry;
 import io.ringhold.storage.sstable.Table;
+import io.ringhold.storage.sstable.TableInfo;
 import io.ringhold.storage.sstable.TableWriter;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
-import org.jspecify.annotations.Nullable;
 
 /// Chooses compactions below level 0 that remove tombstones, expired values, and the keys that a
 /// split has given to another shard.
@@ -22,7 +24,23 @@ final class DeadEntryPicker {
   /// the range has over this many times both the table's bytes and its entries.
   private static final int COSTLY_RATIO = 8;
 
+  /// A table with many tombstones may hold a deleted range, which slows scans, so its costly merge
+  /// may come sooner. But steady scattered deletes fill such tables in every partition, and would
+  /// rewrite the shard over and over. So these merges share this rate, about 2 MB/s.
+  private static final long MANY_TOMBSTONES_BYTES_PER_MS = 2_000;
+
+  /// How long a shard can save that rate up, so that a few deleted ranges are merged at once.
+  private static final long SAVED_MS_MAX = Duration.ofMinutes(10).toMillis();
+
+  /// A table that is due, and the partition that a merge for it would rewrite.
+  private record Costly(TableInfo table, Partition partition) {
+    boolean hasManyTombstones() {
+      return table.properties().tombstones() >= TableWriter.TOMBSTONE_RUN_MAX;
+    }
+  }
+
   private long nextCostlyAtMs;
+  private long nextForManyTombstonesAtMs = Long.MIN_VALUE;
 
   static boolean isDue(Table table, Predicate<Entry> kept, long nowMs) {
     long mergeAtMs = table.info().properties().mergeAtMs();
@@ -30,8 +48,7 @@ final class DeadEntryPicker {
   }
 
   Optional<Compaction> pick(List<Partition> partitions, Predicate<Entry> kept, long nowMs) {
-    @Nullable Partition costly = null;
-    long oldestNumber = Long.MAX_VALUE;
+    var costly = new ArrayList<Costly>();
     for (var partition : partitions) {
       long bytes = partition.bytes();
       long entries = partition.entries();
@@ -46,26 +63,33 @@ final class DeadEntryPicker {
           if (!isCostly(table, bytes, entries)) {
             return Optional.of(Compaction.merge(partition.runs()));
           }
-          if (table.info().number() < oldestNumber) {
-            oldestNumber = table.info().number();
-            costly = partition;
-          }
+          costly.add(new Costly(table.info(), partition));
         }
       }
     }
-    if (costly == null || nowMs < nextCostlyAtMs) {
+    costly.sort(Comparator.comparingLong(one -> one.table().number()));
+    return pickCostly(costly, nowMs).map(one -> Compaction.merge(one.partition().runs()));
+  }
+
+  private Optional<Costly> pickCostly(List<Costly> oldestFirst, long nowMs) {
+    var withMany = oldestFirst.stream().filter(Costly::hasManyTombstones).findFirst();
+    if (withMany.isPresent() && nowMs >= nextForManyTombstonesAtMs) {
+      nextForManyTombstonesAtMs =
+          Math.max(nextForManyTombstonesAtMs, nowMs - SAVED_MS_MAX)
+              + withMany.get().partition().bytes() / MANY_TOMBSTONES_BYTES_PER_MS;
+      return withMany;
+    }
+    if (oldestFirst.isEmpty() || nowMs < nextCostlyAtMs) {
       return Optional.empty();
     }
     nextCostlyAtMs = nowMs + COSTLY_EVERY_MS;
-    return Optional.of(Compaction.merge(costly.runs()));
+    return Optional.of(oldestFirst.getFirst());
   }
 
   /// Whether the key range with these totals is so much larger than its table `due` that a merge
-  /// just for that table's dead entries can wait. Never with 1,000 tombstones, as they slow scans.
+  /// just for that table's dead entries can wait.
   private static boolean isCostly(Table due, long partitionBytes, long partitionEntries) {
-    var properties = due.info().properties();
-    return properties.tombstones() < TableWriter.TOMBSTONE_RUN_MAX
-        && COSTLY_RATIO * properties.entries() < partitionEntries
+    return COSTLY_RATIO * due.info().properties().entries() < partitionEntries
         && COSTLY_RATIO * due.info().bytes() < partitionBytes;
   }
 }
