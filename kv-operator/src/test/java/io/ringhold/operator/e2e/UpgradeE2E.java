@@ -47,7 +47,7 @@ final class UpgradeE2E {
 
   /// @param tag the tag of the release's images
   /// @param chart the directory of its operator's Helm chart
-  private record Release(String tag, String chart) {}
+  record Release(String tag, String chart) {}
 
   /// The hashes of the exports of [#COMPARED_PREFIXES] at some moment.
   private record Content(Instant moment, List<String> hashes) {}
@@ -186,12 +186,15 @@ final class UpgradeE2E {
   }
 
   private static Content content(TestCluster cluster, Instant moment) {
-    String export = "export --prefix %s >/tmp/export 2>/dev/null && test -s /tmp/export";
     return new Content(
-        moment,
-        COMPARED_PREFIXES.stream()
-            .map(prefix -> cluster.kv(export.formatted(prefix) + " && sha256sum </tmp/export"))
-            .toList());
+        moment, COMPARED_PREFIXES.stream().map(prefix -> hashOfKeys(cluster, prefix)).toList());
+  }
+
+  /// Fails if the prefix has no keys, because two empty exports would be equal too.
+  private static String hashOfKeys(TestCluster cluster, String prefix) {
+    return cluster.kv(
+        "export --prefix %s >/tmp/export 2>/dev/null && test -s /tmp/export && sha256sum </tmp/export"
+            .formatted(prefix));
   }
 
   private void upgradeOperator(TestCluster cluster, String release)
