@@ -54,8 +54,8 @@ public record EngineOptions(
   /// get would spend too long on decompressing one.
   private static final int BLOCK_GROWTH_MAX = 4;
 
-  /// Blocks grow only while the block cache holds this many. The tenth of it that takes new blocks
-  /// must keep the hundreds that are prefetched for the Raft log until they are used.
+  /// Blocks grow only while the block cache holds this many. New blocks get only a tenth of the
+  /// cache, which must keep the hundreds that are prefetched for the Raft log until they are used.
   private static final int CACHED_BLOCKS_MIN = 4_096;
 
   /// Checks the limits, which keep a table's entry count, index size and filter size within an int.

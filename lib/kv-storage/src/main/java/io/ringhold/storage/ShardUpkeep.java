@@ -34,6 +34,7 @@ final class ShardUpkeep {
   private final Reclaimer reclaimer;
   private final SerialTask flushing;
   private final SerialTask compacting;
+  private final IdleTimer idleTimer;
 
   /// Keeps the shard open during background work, which holds the read lock. Closing takes the
   /// write lock and never releases it.
@@ -82,6 +83,7 @@ final class ShardUpkeep {
     reclaimer = new Reclaimer(compactor.merged(), options.tableBytesMax(), files::isInCheckpoint);
     flushing = new SerialTask(background::flush, this::flush);
     compacting = new SerialTask(background::compact, this::compact);
+    idleTimer = new IdleTimer(background, flushes::sum, this::compactSoon);
   }
 
   private TableOutput output(long tableBytesMax, LongConsumer wrote) {
@@ -277,6 +279,9 @@ final class ShardUpkeep {
         long roomBytes = freeBytes() - engine.options().spareDiskBytes();
         if (picker.pick(version, keys, nowMs, roomBytes) instanceof Compaction picked) {
           return merge(version, picked, keys, nowMs);
+        }
+        if (picker.takePostponed() instanceof Compaction postponed && idleTimer.isIdleOrStart()) {
+          return merge(version, postponed, keys, nowMs);
         }
       } catch (NoSpaceException e) {
         if (!reclaimer.isInPass()) {

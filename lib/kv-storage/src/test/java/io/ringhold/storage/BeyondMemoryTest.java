@@ -19,7 +19,7 @@ class BeyondMemoryTest {
   private static final int RECORDS = 200_000;
   private static final int GETS = 20_000;
   private static final EngineOptions OPTIONS =
-      new EngineOptions(1 << 20, 2 << 20, 1_120_000, 64, 64 << 10, 4, 1 << 20, Duration.ZERO);
+      new EngineOptions(1 << 20, 2 << 20, 1_120_000, 64, 64 << 10, 4, 300_000, Duration.ZERO);
 
   private final Random random = new Random(1);
   private final MemoryFileSystem files = new MemoryFileSystem();
@@ -50,6 +50,32 @@ class BeyondMemoryTest {
       assertThat(other.get(key(0))).isNotNull();
     }
     assertThat(files.openFiles() - shards - 1).as("besides manifests and lock").isEqualTo(256);
+  }
+
+  @Test
+  void scatteredDeletesRewriteAFewPartitionsAtOnceAndTheOthersWhenTheShardIsIdle() {
+    // Ascending keys make each flushed table a partition of its own, without older versions.
+    for (int record = 0; record < RECORDS; record++) {
+      shard.write(new WriteBatch().put(bytes(record), Bytes.EMPTY));
+      if (record % 10_000 == 9_999) {
+        shard.flush(Bytes.EMPTY);
+      }
+    }
+    background.runAll();
+    long loadedBytes = shard.stats().tableBytes();
+    long writtenBefore = shard.stats().bytesWritten();
+    for (int record = 0; record < RECORDS; record += 10) {
+      shard.write(new WriteBatch().delete(bytes(record)));
+    }
+    shard.flush(Bytes.EMPTY);
+
+    while (background.turn()) {}
+    long writtenWhileBusy = shard.stats().bytesWritten() - writtenBefore;
+    assertThat(writtenWhileBusy).isBetween(loadedBytes / 10, loadedBytes * 2 / 3);
+
+    background.runAll();
+    assertThat(shard.stats().bytesWritten() - writtenBefore).isGreaterThan(writtenWhileBusy);
+    assertThat(shard.stats().tableBytes()).isLessThan(loadedBytes * 19 / 20);
   }
 
   @ParameterizedTest
@@ -88,6 +114,10 @@ class BeyondMemoryTest {
   }
 
   private static Bytes key(int record) {
-    return Bytes.wrap(ByteBuffer.allocate(8).putLong(record * 0x9E3779B97F4A7C15L).array());
+    return bytes(record * 0x9E3779B97F4A7C15L);
+  }
+
+  private static Bytes bytes(long number) {
+    return Bytes.wrap(ByteBuffer.allocate(Long.BYTES).putLong(number).array());
   }
 }

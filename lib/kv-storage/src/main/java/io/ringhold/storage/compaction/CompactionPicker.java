@@ -91,6 +91,12 @@ public final class CompactionPicker {
         .orElse(null);
   }
 
+  /// Returns a merge that [#pick] has postponed to spare a busy shard, or null. Call it only right
+  /// after that has returned null, while its version is still retained.
+  public @Nullable Compaction takePostponed() {
+    return deadEntries.takePostponed().orElse(null);
+  }
+
   /// Plans to move runs of one level down into empty levels, leaving the upper levels for new runs.
   private static Optional<Compaction> moveDown(List<Partition> partitions) {
     var runs = partitions.stream().flatMap(Partition::runAboveFreeLevel).toList();

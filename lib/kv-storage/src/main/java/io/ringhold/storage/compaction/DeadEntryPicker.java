@@ -25,22 +25,30 @@ final class DeadEntryPicker {
   private static final int COSTLY_RATIO = 8;
 
   /// A table with many tombstones may hold a deleted range, which slows scans, so its costly merge
-  /// may come sooner. But steady scattered deletes fill such tables in every partition, and would
-  /// rewrite the shard over and over. So these merges share this rate, about 2 MB/s.
-  private static final long MANY_TOMBSTONES_BYTES_PER_MS = 2_000;
+  /// may come sooner. But steady scattered deletes put such tables into every partition, and would
+  /// rewrite the shard over and over. So a shard earns one such merge in this time.
+  private static final long MANY_TOMBSTONES_EVERY_MS = Duration.ofMinutes(1).toMillis();
 
-  /// How long a shard can save that rate up, so that a few deleted ranges are merged at once.
-  private static final long SAVED_MS_MAX = Duration.ofMinutes(10).toMillis();
+  /// Up to this many earned merges accumulate, so that a few deleted ranges are merged at once.
+  private static final int MANY_TOMBSTONES_BURST = 5;
 
   /// A table that is due, and the partition that a merge for it would rewrite.
-  private record Costly(TableInfo table, Partition partition) {
+  private record CostlyMerge(TableInfo table, Partition partition) {
     boolean hasManyTombstones() {
       return table.properties().tombstones() >= TableWriter.TOMBSTONE_RUN_MAX;
+    }
+
+    Compaction plan() {
+      return Compaction.merge(partition.runs());
     }
   }
 
   private long nextCostlyAtMs;
+
+  /// When the next merge for many tombstones is earned. It is in the past while some accumulate.
   private long nextForManyTombstonesAtMs = Long.MIN_VALUE;
+
+  private Optional<Compaction> postponed = Optional.empty();
 
   static boolean isDue(Table table, Predicate<Entry> kept, long nowMs) {
     long mergeAtMs = table.info().properties().mergeAtMs();
@@ -48,7 +56,8 @@ final class DeadEntryPicker {
   }
 
   Optional<Compaction> pick(List<Partition> partitions, Predicate<Entry> kept, long nowMs) {
-    var costly = new ArrayList<Costly>();
+    postponed = Optional.empty();
+    var costly = new ArrayList<CostlyMerge>();
     for (var partition : partitions) {
       long bytes = partition.bytes();
       long entries = partition.entries();
@@ -63,27 +72,39 @@ final class DeadEntryPicker {
           if (!isCostly(table, bytes, entries)) {
             return Optional.of(Compaction.merge(partition.runs()));
           }
-          costly.add(new Costly(table.info(), partition));
+          costly.add(new CostlyMerge(table.info(), partition));
         }
       }
     }
     costly.sort(Comparator.comparingLong(one -> one.table().number()));
-    return pickCostly(costly, nowMs).map(one -> Compaction.merge(one.partition().runs()));
+    return pickCostly(costly, nowMs);
   }
 
-  private Optional<Costly> pickCostly(List<Costly> oldestFirst, long nowMs) {
-    var withMany = oldestFirst.stream().filter(Costly::hasManyTombstones).findFirst();
+  /// Returns, once, the merge for many tombstones that the last [#pick] had not earned yet.
+  Optional<Compaction> takePostponed() {
+    var taken = postponed;
+    postponed = Optional.empty();
+    return taken;
+  }
+
+  private Optional<Compaction> pickCostly(List<CostlyMerge> oldestFirst, long nowMs) {
+    var withMany =
+        oldestFirst.stream()
+            .filter(CostlyMerge::hasManyTombstones)
+            .findFirst()
+            .map(CostlyMerge::plan);
     if (withMany.isPresent() && nowMs >= nextForManyTombstonesAtMs) {
+      long earliestMs = nowMs - (MANY_TOMBSTONES_BURST - 1) * MANY_TOMBSTONES_EVERY_MS;
       nextForManyTombstonesAtMs =
-          Math.max(nextForManyTombstonesAtMs, nowMs - SAVED_MS_MAX)
-              + withMany.get().partition().bytes() / MANY_TOMBSTONES_BYTES_PER_MS;
+          Math.max(nextForManyTombstonesAtMs, earliestMs) + MANY_TOMBSTONES_EVERY_MS;
       return withMany;
     }
+    postponed = withMany;
     if (oldestFirst.isEmpty() || nowMs < nextCostlyAtMs) {
       return Optional.empty();
     }
     nextCostlyAtMs = nowMs + COSTLY_EVERY_MS;
-    return Optional.of(oldestFirst.getFirst());
+    return Optional.of(oldestFirst.getFirst().plan());
   }
 
   /// Whether the key range with these totals is so much larger than its table `due` that a merge
