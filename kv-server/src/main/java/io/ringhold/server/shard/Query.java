@@ -4,10 +4,19 @@ import io.ringhold.bytes.Bytes;
 import io.ringhold.bytes.KeyRange;
 import io.ringhold.ring.Arc;
 import io.ringhold.storage.Direction;
+import io.ringhold.storage.io.ReadMode;
 
 /// A read of one shard: a get of one key, or one page of a range scan.
 public sealed interface Query {
   KeyRange range();
+
+  /// Returns the mode in which a replica reads its tables to answer a client.
+  default ReadMode readMode() {
+    return switch (this) {
+      case Get _ -> ReadMode.REFUSABLE_GET;
+      case Scan _ -> ReadMode.REFUSABLE;
+    };
+  }
 
   record Get(Bytes key) implements Query {
     @Override

@@ -11,7 +11,6 @@ import io.ringhold.storage.Shard;
 import io.ringhold.storage.Snapshot;
 import io.ringhold.storage.Versioned;
 import io.ringhold.storage.WriteBatch;
-import io.ringhold.storage.io.ReadMode;
 import io.ringhold.txn.Attempt;
 import io.ringhold.txn.Participant;
 import io.ringhold.txn.TxnRow;
@@ -429,7 +428,7 @@ public final class ShardMachine {
   ///
   /// @param awaited null, or on a retry the last `Locked` set, so newer writers are ignored
   public QueryResult answerUnlessLocked(Query query, @Nullable Set<Attempt> awaited) {
-    return ReadMode.REFUSABLE.call(() -> answerOrFindLocks(query, awaited));
+    return query.readMode().call(() -> answerOrFindLocks(query, awaited));
   }
 
   private QueryResult answerOrFindLocks(Query query, @Nullable Set<Attempt> awaited) {

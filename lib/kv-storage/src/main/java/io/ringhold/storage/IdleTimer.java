@@ -22,9 +22,9 @@ final class IdleTimer {
     this.onExpiry = onExpiry;
   }
 
-  /// Returns whether the shard is idle. If not, `onExpiry` runs when it is time to ask again. Only
-  /// one thread at a time may call this.
-  boolean isIdleOrStart() {
+  /// Returns whether the shard is idle. If not, it starts the timer, and `onExpiry` runs when it is
+  /// time to ask again. Only one thread at a time may call this.
+  boolean checkIdle() {
     long count = flushes.getAsLong();
     if (startedAtFlushes != count) {
       startedAtFlushes = count;

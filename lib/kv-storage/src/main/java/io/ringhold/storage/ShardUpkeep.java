@@ -277,11 +277,9 @@ final class ShardUpkeep {
       }
       try {
         long roomBytes = freeBytes() - engine.options().spareDiskBytes();
-        if (picker.pick(version, keys, nowMs, roomBytes) instanceof Compaction picked) {
+        if (picker.pick(version, keys, nowMs, roomBytes, idleTimer::checkIdle)
+            instanceof Compaction picked) {
           return merge(version, picked, keys, nowMs);
-        }
-        if (picker.takePostponed() instanceof Compaction postponed && idleTimer.isIdleOrStart()) {
-          return merge(version, postponed, keys, nowMs);
         }
       } catch (NoSpaceException e) {
         if (!reclaimer.isInPass()) {

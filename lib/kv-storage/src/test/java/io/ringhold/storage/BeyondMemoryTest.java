@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringhold.bytes.Bytes;
 import io.ringhold.storage.io.MemoryFileSystem;
+import io.ringhold.storage.io.ReadMode;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Random;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -73,9 +75,18 @@ class BeyondMemoryTest {
     long writtenWhileBusy = shard.stats().bytesWritten() - writtenBefore;
     assertThat(writtenWhileBusy).isBetween(loadedBytes / 10, loadedBytes * 2 / 3);
 
+    // A flush shows that the shard is not idle, so the timer that was running does not count.
+    shard.write(new WriteBatch().put(bytes(RECORDS), Bytes.EMPTY));
+    shard.flush(Bytes.EMPTY);
+    background.round();
+    assertThat(shard.stats().bytesWritten() - writtenBefore).isLessThan(loadedBytes * 2 / 3);
+
     background.runAll();
-    assertThat(shard.stats().bytesWritten() - writtenBefore).isGreaterThan(writtenWhileBusy);
     assertThat(shard.stats().tableBytes()).isLessThan(loadedBytes * 19 / 20);
+    shard.close();
+    var reopened = engine.openShard("a");
+    assertThat(IntStream.range(0, RECORDS).filter(record -> reopened.get(bytes(record)) == null))
+        .containsExactlyElementsOf(IntStream.range(0, RECORDS / 10).mapToObj(i -> 10 * i).toList());
   }
 
   @ParameterizedTest
@@ -108,7 +119,8 @@ class BeyondMemoryTest {
     long before = 0;
     for (int get = 0; get < 2 * GETS; get++) {
       before = get == GETS ? files.reads() : before;
-      assertThat(shard.get(key(random.nextInt(records)))).isNotNull();
+      Bytes key = key(random.nextInt(records));
+      assertThat(ReadMode.REFUSABLE_GET.call(() -> shard.get(key))).isNotNull();
     }
     return (double) (files.reads() - before) / GETS;
   }

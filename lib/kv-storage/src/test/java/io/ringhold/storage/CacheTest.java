@@ -4,10 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringhold.bytes.Bytes;
 import io.ringhold.storage.io.MemoryFileSystem;
+import io.ringhold.storage.io.ReadMode;
 import java.time.Duration;
 import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// What readers find in the cache when tables are merged under them.
 class CacheTest {
@@ -59,6 +62,18 @@ class CacheTest {
     assertThat(engine.stats().cacheBytes()).isGreaterThan(55_000);
     merge();
     assertThat(missesOf(() -> readAll(KEYS / 8))).isZero();
+  }
+
+  /// The other modes are those of prefetches, whose blocks must stay after one read.
+  @ParameterizedTest
+  @CsvSource({"REFUSABLE_GET, 2", "REFUSABLE, 1", "WAITING, 1"})
+  void aFullCacheTakesTheBlockOfAGetOnlyAtItsSecondMiss(ReadMode mode, int misses) {
+    useCacheOf(60_000);
+    merge();
+    assertThat(missesOfFourGets(mode, 0)).as("while the cache has room").isOne();
+
+    readAll(KEYS / 2);
+    assertThat(missesOfFourGets(mode, KEYS - 1)).isEqualTo(misses);
   }
 
   @Test
@@ -118,6 +133,14 @@ class CacheTest {
     for (int i = 0; i < keys; i++) {
       assertThat(shard.get(key(i))).isNotNull();
     }
+  }
+
+  private long missesOfFourGets(ReadMode mode, int key) {
+    return missesOf(() -> {
+      for (int get = 0; get < 4; get++) {
+        assertThat(mode.call(() -> shard.get(key(key)))).isNotNull();
+      }
+    });
   }
 
   private long missesOf(Runnable reads) {

@@ -23,7 +23,6 @@ import io.ringhold.server.time.Deadline;
 import io.ringhold.storage.CacheProbe;
 import io.ringhold.storage.StorageException;
 import io.ringhold.storage.Versioned;
-import io.ringhold.storage.io.ReadMode;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -94,7 +93,7 @@ public final class ReplicaReader {
       case ReadLevel.Leader _ ->
           answerAsOfNow(query, deadline).thenApply(answer -> markIfContested(query, answer));
       case ReadLevel.Session _, ReadLevel.Bounded _, ReadLevel.Stale _ ->
-          completedFuture(ReadMode.REFUSABLE.call(() -> answer(query)));
+          completedFuture(query.readMode().call(() -> answer(query)));
     };
   }
 

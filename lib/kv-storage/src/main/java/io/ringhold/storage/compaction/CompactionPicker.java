@@ -9,6 +9,7 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -66,8 +67,9 @@ public final class CompactionPicker {
   ///
   /// @param kept accepts the keys that may still be read
   /// @param roomBytes the disk space for the result. With little, smaller key ranges are compacted
+  /// @param isIdle is asked only about a merge that a busy shard would postpone
   public @Nullable Compaction pick(
-      Version version, Predicate<Entry> kept, long nowMs, long roomBytes) {
+      Version version, Predicate<Entry> kept, long nowMs, long roomBytes, BooleanSupplier isIdle) {
     var partitions = Partition.allOf(version);
     var levelZero = version.level(0);
     boolean hasDead =
@@ -86,15 +88,9 @@ public final class CompactionPicker {
             isLevelZeroDue
                 ? Optional.of(ofLevelZero(version, partitions, partitionBytes, hasDead))
                 : Optional.empty())
-        .or(() -> deadEntries.pick(partitions, kept, nowMs))
+        .or(() -> deadEntries.pick(partitions, kept, nowMs, isIdle))
         .or(() -> mergeSmallNeighbours(partitions, partitionBytes))
         .orElse(null);
-  }
-
-  /// Returns a merge that [#pick] has postponed to spare a busy shard, or null. Call it only right
-  /// after that has returned null, while its version is still retained.
-  public @Nullable Compaction takePostponed() {
-    return deadEntries.takePostponed().orElse(null);
   }
 
   /// Plans to move runs of one level down into empty levels, leaving the upper levels for new runs.

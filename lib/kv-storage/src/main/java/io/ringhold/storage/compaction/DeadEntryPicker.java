@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
 /// Chooses compactions below level 0 that remove tombstones, expired values, and the keys that a
@@ -48,15 +49,13 @@ final class DeadEntryPicker {
   /// When the next merge for many tombstones is earned. It is in the past while some accumulate.
   private long nextForManyTombstonesAtMs = Long.MIN_VALUE;
 
-  private Optional<Compaction> postponed = Optional.empty();
-
   static boolean isDue(Table table, Predicate<Entry> kept, long nowMs) {
     long mergeAtMs = table.info().properties().mergeAtMs();
     return (mergeAtMs != Entry.NEVER && mergeAtMs <= nowMs) || !table.info().endsIn(kept);
   }
 
-  Optional<Compaction> pick(List<Partition> partitions, Predicate<Entry> kept, long nowMs) {
-    postponed = Optional.empty();
+  Optional<Compaction> pick(
+      List<Partition> partitions, Predicate<Entry> kept, long nowMs, BooleanSupplier isIdle) {
     var costly = new ArrayList<CostlyMerge>();
     for (var partition : partitions) {
       long bytes = partition.bytes();
@@ -77,34 +76,30 @@ final class DeadEntryPicker {
       }
     }
     costly.sort(Comparator.comparingLong(one -> one.table().number()));
-    return pickCostly(costly, nowMs);
+    return pickCostly(costly, nowMs, isIdle);
   }
 
-  /// Returns, once, the merge for many tombstones that the last [#pick] had not earned yet.
-  Optional<Compaction> takePostponed() {
-    var taken = postponed;
-    postponed = Optional.empty();
-    return taken;
-  }
-
-  private Optional<Compaction> pickCostly(List<CostlyMerge> oldestFirst, long nowMs) {
-    var withMany =
-        oldestFirst.stream()
-            .filter(CostlyMerge::hasManyTombstones)
-            .findFirst()
-            .map(CostlyMerge::plan);
-    if (withMany.isPresent() && nowMs >= nextForManyTombstonesAtMs) {
-      long earliestMs = nowMs - (MANY_TOMBSTONES_BURST - 1) * MANY_TOMBSTONES_EVERY_MS;
-      nextForManyTombstonesAtMs =
-          Math.max(nextForManyTombstonesAtMs, earliestMs) + MANY_TOMBSTONES_EVERY_MS;
-      return withMany;
+  private Optional<Compaction> pickCostly(
+      List<CostlyMerge> oldestFirst, long nowMs, BooleanSupplier isIdle) {
+    var withMany = oldestFirst.stream().filter(CostlyMerge::hasManyTombstones).findFirst();
+    if (withMany.isPresent() && (tryUseEarnedMerge(nowMs) || isIdle.getAsBoolean())) {
+      return withMany.map(CostlyMerge::plan);
     }
-    postponed = withMany;
     if (oldestFirst.isEmpty() || nowMs < nextCostlyAtMs) {
       return Optional.empty();
     }
     nextCostlyAtMs = nowMs + COSTLY_EVERY_MS;
     return Optional.of(oldestFirst.getFirst().plan());
+  }
+
+  private boolean tryUseEarnedMerge(long nowMs) {
+    if (nowMs < nextForManyTombstonesAtMs) {
+      return false;
+    }
+    long earliestMs = nowMs - (MANY_TOMBSTONES_BURST - 1) * MANY_TOMBSTONES_EVERY_MS;
+    nextForManyTombstonesAtMs =
+        Math.max(nextForManyTombstonesAtMs, earliestMs) + MANY_TOMBSTONES_EVERY_MS;
+    return true;
   }
 
   /// Whether the key range with these totals is so much larger than its table `due` that a merge

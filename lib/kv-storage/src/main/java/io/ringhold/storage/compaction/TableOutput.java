@@ -20,7 +20,7 @@ import java.util.function.LongSupplier;
 /// Writes the output of a flush or compaction into as many tables as it takes. When it returns, the
 /// tables and their names are durable.
 ///
-/// @param blockBytes gives each table the size at which its blocks end
+/// @param blockBytes gives the size at which blocks end. Each call of [#write] asks it once
 /// @param numbers gives each table its number
 /// @param cancelled polled before each entry; true ends the work with [CancelledException]
 /// @param wrote receives byte counts as they are written, and may block to limit the rate
@@ -67,9 +67,10 @@ public record TableOutput(
       List<Path> begun)
       throws IOException {
     var ahead = new ArrayDeque<>(borders);
+    int blockSize = blockBytes.getAsInt();
     for (boolean more = newest.next(); more; ) {
       var _ = passBorders(newest, ahead, 0);
-      try (var writer = begin(compress, begun)) {
+      try (var writer = begin(blockSize, compress, begun)) {
         long told = 0;
         do {
           if (cancelled.getAsBoolean()) {
@@ -101,10 +102,9 @@ public record TableOutput(
     return endsTable;
   }
 
-  private TableWriter begin(boolean compress, List<Path> begun) throws IOException {
+  private TableWriter begin(int blockSize, boolean compress, List<Path> begun) throws IOException {
     long number = numbers.getAsLong();
     begun.add(directory.resolve(TableInfo.fileName(number)));
-    return new TableWriter(
-        files, directory, number, TableId.random(), blockBytes.getAsInt(), compress);
+    return new TableWriter(files, directory, number, TableId.random(), blockSize, compress);
   }
 }

@@ -7,6 +7,9 @@ public enum ReadMode {
   CACHE_ONLY,
   /// A read that misses the cache waits for the disk, or is refused if the [ReadPool] is full.
   REFUSABLE,
+  /// Like [#REFUSABLE], for a get whose result is used at once. Unlike a prefetch, it does not need
+  /// its data block to stay, so a full cache takes the block only if it was also missed recently.
+  REFUSABLE_GET,
   /// The read is never refused, and does not queue behind refusable ones. It is for work that must
   /// not fail and whose amount is bounded, such as the prefetch for a log entry.
   WAITING;
@@ -22,7 +25,7 @@ public enum ReadMode {
     ScopedValue.where(CURRENT, this).run(reads);
   }
 
-  boolean isCurrent() {
+  public boolean isCurrent() {
     return CURRENT.isBound() && CURRENT.get() == this;
   }
 

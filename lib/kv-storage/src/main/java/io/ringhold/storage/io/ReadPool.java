@@ -89,8 +89,8 @@ public final class ReadPool {
     return new ReadStats(waits.sum(), waitNanos.sum(), inFlight.get(), refused.sum());
   }
 
-  /// Opens a file like [#read], but only slow opens send it to the pool, and slow reads do not. A
-  /// large node opens a table's file again for most gets, and the kernel usually has it cached.
+  /// Opens a file, on this thread or in the pool. Opens are timed apart from reads, because a large
+  /// node opens a file for most gets, and that is usually quick even while reads wait for the disk.
   <T> T open(Read<T> open) throws IOException {
     return run(0, open, opensPooledUntilNanos);
   }
@@ -114,7 +114,7 @@ public final class ReadPool {
         carriers.release();
       }
     }
-    if (!ReadMode.REFUSABLE.isCurrent()) {
+    if (!ReadMode.REFUSABLE.isCurrent() && !ReadMode.REFUSABLE_GET.isCurrent()) {
       return pooled(otherSlots, bytes, timed);
     }
     if (!refusableQueue.tryAcquire()) {

@@ -55,6 +55,18 @@ public final class BlockCache {
     return cached.bytes() <= bytesMax / 4;
   }
 
+  /// Returns whether to cache a block that may never be read again: only if there is room, or if it
+  /// was missed or evicted recently. Otherwise the miss is recorded. Random gets on a large node
+  /// would else replace the whole cache every few seconds, and each garbage collection would spend
+  /// most of its pause on copying those blocks.
+  synchronized boolean admits(long identity) {
+    if (hasRoom() || ghosts.contains(identity)) {
+      return true;
+    }
+    addGhost(identity);
+    return false;
+  }
+
   synchronized void add(Cached cached) {
     if (ghosts.remove(cached.identity())) {
       addUsed(cached);
@@ -115,10 +127,14 @@ public final class BlockCache {
       largeBytes += oldest.bytes();
     } else {
       oldest.leave();
-      ghosts.add(oldest.identity());
-      if (ghosts.size() > large.size() + small.size()) {
-        ghosts.removeFirst();
-      }
+      addGhost(oldest.identity());
+    }
+  }
+
+  private void addGhost(long identity) {
+    ghosts.add(identity);
+    if (ghosts.size() > large.size() + small.size()) {
+      ghosts.removeFirst();
     }
   }
 

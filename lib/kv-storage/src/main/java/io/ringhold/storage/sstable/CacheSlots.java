@@ -102,6 +102,11 @@ abstract class CacheSlots<T> {
     return get(number, CachePolicy.ONCE);
   }
 
+  /// Asks [BlockCache#admits] about the block or page of a slot.
+  boolean admits(int number) {
+    return cache.admits(identity + number);
+  }
+
   void put(int number, T value, CachePolicy policy) {
     var cached = new Cached(this, number, (long) bytesOf(value) + OVERHEAD_BYTES);
     if (policy != CachePolicy.ONCE

@@ -5,6 +5,7 @@ import io.ringhold.storage.io.ByteReader;
 import io.ringhold.storage.io.CorruptFileException;
 import io.ringhold.storage.io.FileSystem;
 import io.ringhold.storage.io.ReadFile;
+import io.ringhold.storage.io.ReadMode;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -198,7 +199,9 @@ final class OpenTable implements Closeable {
     if (!isAt(page, slot, block.key(0)) || !isAt(page, slot, block.key(block.count() - 1))) {
       throw new CorruptFileException(parts.path(), page.offset(slot), "keys of another block");
     }
-    page.blocks.put(slot, block, policy);
+    if (!ReadMode.REFUSABLE_GET.isCurrent() || page.blocks.admits(slot)) {
+      page.blocks.put(slot, block, policy);
+    }
     return block;
   }
 

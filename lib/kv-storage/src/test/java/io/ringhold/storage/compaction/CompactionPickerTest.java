@@ -93,7 +93,8 @@ class CompactionPickerTest {
                 .mapToObj(level -> levels.getOrDefault(level, List.of()))
                 .toList());
     return describe(
-        picker.pick(version, entry -> entry.copyOfKey()[0] >= 'a', nowMs, Long.MAX_VALUE));
+        picker.pick(
+            version, entry -> entry.copyOfKey()[0] >= 'a', nowMs, Long.MAX_VALUE, () -> false));
   }
 
   private String describe(@Nullable Compaction compaction) {

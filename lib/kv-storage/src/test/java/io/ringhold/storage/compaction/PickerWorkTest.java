@@ -40,10 +40,12 @@ class PickerWorkTest {
     var thread = (ThreadMXBean) ManagementFactory.getThreadMXBean();
     // The first pick also loads classes, which is no work for each table.
     var _ =
-        new CompactionPicker(4, 96 << 20, TABLE_BYTES).pick(version, _ -> true, 0, Long.MAX_VALUE);
+        new CompactionPicker(4, 96 << 20, TABLE_BYTES)
+            .pick(version, _ -> true, 0, Long.MAX_VALUE, () -> false);
     long before = thread.getCurrentThreadAllocatedBytes();
     var _ =
-        new CompactionPicker(4, 96 << 20, TABLE_BYTES).pick(version, _ -> true, 0, Long.MAX_VALUE);
+        new CompactionPicker(4, 96 << 20, TABLE_BYTES)
+            .pick(version, _ -> true, 0, Long.MAX_VALUE, () -> false);
     long allocated = thread.getCurrentThreadAllocatedBytes() - before;
     return allocated;
   }
