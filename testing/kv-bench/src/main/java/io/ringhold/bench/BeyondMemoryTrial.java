@@ -110,8 +110,9 @@ final class BeyondMemoryTrial {
       throws IOException, InterruptedException, ExecutionException {
     var results = new GrowthGates<T>(new ArrayList<>(), new ArrayList<>());
     for (int round = 0; round < rounds; round++) {
-      results.small().add(step.take(nodes.getFirst()));
-      results.large().add(step.take(nodes.getLast()));
+      for (SingleNode node : round % 2 == 0 ? nodes : nodes.reversed()) {
+        (node == nodes.getFirst() ? results.small() : results.large()).add(step.take(node));
+      }
     }
     return results;
   }

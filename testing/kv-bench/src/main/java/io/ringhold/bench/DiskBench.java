@@ -62,10 +62,9 @@ record DiskBench(LargeOptions options, DiskModel disk) {
             options.records(COLD_MEGABYTES),
             LargeOptions.VALUE_BYTES,
             RECORDS_PER_COUNTER);
-    var firstRecord = new Dataset(data.nodes(), 1, data.valueBytes(), 0);
     RingholdCluster cluster = clusters.startLoaded("cold-reads", data, disk.variables());
     try (var cold = clusters.callers(cluster, data, ColdReadsTrial.CLIENTS);
-        var cached = clusters.callers(cluster, firstRecord, 1)) {
+        var cached = clusters.callers(cluster, data.first(1), 1)) {
       System.err.println("bench: " + clusters.store() + " cold-reads: warming up and measuring");
       return new ColdReadsTrial(cluster, disk, cold, cached, options.duration(COLD_SECONDS))
           .run(data, options.baseline().multipliedBy(2));

@@ -2,6 +2,7 @@ package io.ringhold.bench;
 
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.DoubleStream;
 import java.util.stream.IntStream;
 
 /// The throughput of the first store divided by that of another, round by round. The speed of a
@@ -29,7 +30,7 @@ record PairedRatio(Cell cell, String other, double median, double low, double hi
     return new PairedRatio(
         cell,
         other,
-        (ratios[(rounds - 1) / 2] + ratios[rounds / 2]) / 2,
+        GrowthGates.median(DoubleStream.of(ratios)),
         ratios[outside],
         ratios[rounds - 1 - outside]);
   }
