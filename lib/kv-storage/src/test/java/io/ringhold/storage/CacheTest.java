@@ -77,6 +77,30 @@ class CacheTest {
   }
 
   @Test
+  void hotSmallBlocksAreAdmittedToACacheThatAFewLargeOnesFill() {
+    useCacheOf(1_000_000);
+    merge();
+    Shard other = engine.openShard("large");
+    for (int key = 0; key < 20; key++) {
+      other.write(new WriteBatch().put(key(key), Bytes.wrap(new byte[50_000])));
+    }
+    other.flush(Bytes.EMPTY);
+    for (int key = 0; key < 20; key++) {
+      assertThat(other.get(key(key))).isNotNull();
+    }
+    Runnable oneKeyOfEachBlock =
+        () -> {
+          for (int key = 0; key < 600; key += 10) {
+            assertThat(shard.get(key(key))).isNotNull();
+          }
+        };
+
+    assertThat(missesOf(() -> ReadMode.REFUSABLE_GET.run(oneKeyOfEachBlock))).isEqualTo(60);
+    assertThat(missesOf(() -> ReadMode.REFUSABLE_GET.run(oneKeyOfEachBlock))).isEqualTo(60);
+    assertThat(missesOf(() -> ReadMode.REFUSABLE_GET.run(oneKeyOfEachBlock))).isZero();
+  }
+
+  @Test
   void whatNobodyReadsIsNotPutThere() {
     useCacheOf(300_000);
     merge();

@@ -67,7 +67,7 @@ public final class CompactionPicker {
   ///
   /// @param kept accepts the keys that may still be read
   /// @param roomBytes the disk space for the result. With little, smaller key ranges are compacted
-  /// @param isIdle is asked only about a merge that a busy shard would postpone
+  /// @param isIdle whether the shard is idle. It is called only if that decides about a merge
   public @Nullable Compaction pick(
       Version version, Predicate<Entry> kept, long nowMs, long roomBytes, BooleanSupplier isIdle) {
     var partitions = Partition.allOf(version);

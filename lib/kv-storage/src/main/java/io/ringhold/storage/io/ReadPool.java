@@ -19,12 +19,12 @@ import java.util.function.LongSupplier;
 /// requests. Here it parks instead. The hand-off costs more than a read from the page cache, so a
 /// thread reads by itself as long as reads are quick. Platform threads always do.
 public final class ReadPool {
-  /// The most pooled reads in progress in [ReadMode#REFUSABLE]. Other reads have a separate limit
+  /// The most pooled reads in progress in a refusable [ReadMode]. Other reads have a separate limit
   /// of this size, so that a flood of requests does not delay the prefetches for the Raft log.
   public static final int SLOTS = 64;
 
-  /// The most reads in [ReadMode#REFUSABLE] that are queued or in progress. A volume with 3,000
-  /// operations a second needs 0.7 s for them.
+  /// The most refusable reads that are queued or in progress. A volume with 3,000 operations a
+  /// second needs 0.7 s for them.
   public static final int IN_FLIGHT_MAX = 2_048;
 
   /// A pooled read takes one slot, plus one for each this many bytes. That bounds their memory.

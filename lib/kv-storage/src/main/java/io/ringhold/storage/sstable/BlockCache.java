@@ -10,10 +10,15 @@ import java.util.concurrent.atomic.LongAdder;
 /// The cache of verified blocks, index pages and filter pages of all shards, bounded in bytes. It
 /// evicts by S3-FIFO (Yang and others 2023): new entries pass through a small queue, and reach the
 /// large one only if they are read again, there or soon after eviction. So a full scan evicts
-/// nothing that is in use. Pages stay longer than blocks: see [CacheSlots#afterUse].
+/// nothing that is in use. Pages stay longer than blocks: see [CacheSlots#afterUse]. The block of a
+/// client's get must also pass [#admits].
 public final class BlockCache {
   private static final int SMALL_SHARE = 10;
   private static final int USES_TO_STAY = 2;
+
+  /// The cache remembers at least as many misses as blocks of this size would fit into it. So hot
+  /// small blocks are admitted even while a few large ones fill the cache.
+  private static final int BYTES_PER_GHOST = 4 << 10;
 
   private final long bytesMax;
   private final Queue<Cached> small = new ArrayDeque<>();
@@ -55,10 +60,10 @@ public final class BlockCache {
     return cached.bytes() <= bytesMax / 4;
   }
 
-  /// Returns whether to cache a block that may never be read again: only if there is room, or if it
-  /// was missed or evicted recently. Otherwise the miss is recorded. Random gets on a large node
-  /// would else replace the whole cache every few seconds, and each garbage collection would spend
-  /// most of its pause on copying those blocks.
+  /// Returns whether to cache a block that may never be read again: only if there is room, if this
+  /// is its second miss in a short time, or if it was evicted recently. If not, it remembers the
+  /// miss. Without this rule, random gets on a large node would replace the whole cache every few
+  /// seconds, and each garbage collection would spend most of its pause on copying those blocks.
   synchronized boolean admits(long identity) {
     if (hasRoom() || ghosts.contains(identity)) {
       return true;
@@ -133,7 +138,7 @@ public final class BlockCache {
 
   private void addGhost(long identity) {
     ghosts.add(identity);
-    if (ghosts.size() > large.size() + small.size()) {
+    if (ghosts.size() > Math.max(large.size() + small.size(), bytesMax / BYTES_PER_GHOST)) {
       ghosts.removeFirst();
     }
   }

@@ -102,7 +102,7 @@ abstract class CacheSlots<T> {
     return get(number, CachePolicy.ONCE);
   }
 
-  /// Asks [BlockCache#admits] about the block or page of a slot.
+  /// Asks [BlockCache#admits] about the block of a slot.
   boolean admits(int number) {
     return cache.admits(identity + number);
   }
