@@ -33,7 +33,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /// What docs/operate/upgrades.md tells users to do on Kubernetes, beginning with a release.
 @EnabledIfEnvironmentVariable(
     named = "RINGHOLD_E2E_RELEASES",
-    matches = ".+",
+    matches = "(?s).+",
     disabledReason = "it needs E2E_S3, and Linux to build the images of the release")
 final class UpgradeE2E {
   private static final long SEED = Long.getLong("ringhold.seed", System.nanoTime());
