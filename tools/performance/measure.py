@@ -22,7 +22,9 @@ BENCH = "testing/kv-bench/bench"
 ROUNDS = "--json --keys 2000 --rounds 31 --seconds 1 --warm-up 0.25"
 RUNS = {
     "beyond-memory": f"{BENCH} --json --large beyond-memory",
-    "large": f"{BENCH} --json --large absence,roll,rebuild,cold-reads,slow-disk-puts",
+    "large-restarts": f"{BENCH} --json --large absence,roll,rebuild",
+    "cold-reads": f"{BENCH} --json --large cold-reads",
+    "slow-disk-puts": f"{BENCH} --json --large slow-disk-puts",
     "one-shard": f"{BENCH} {ROUNDS} --prime 200 --go-clients 64,0 --outstanding 64,1 --workloads put,get,transfer"
     " --only warmup,throughput,locks,overload,roll,failover",
     "twelve-shards": f"{BENCH} {ROUNDS} --prime 480 --go-clients 64,0 --outstanding 64 --workloads put,get,transfer --only throughput --shards 12",

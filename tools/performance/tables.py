@@ -81,15 +81,15 @@ def pause(finding: Finding) -> str:
 
 
 def blocks(outputs: Mapping[str, str]) -> dict[str, str]:
-    one, variants, large = Run(outputs["one-shard"]), Run(outputs["variants"]), Run(outputs["large"])
+    one, variants = Run(outputs["one-shard"]), Run(outputs["variants"])
     by_shards = {1: one, 12: Run(outputs["twelve-shards"])}
-    big_node = Run(outputs["beyond-memory"]).one(workload="large-beyond-memory")
+    big_node, cold_reads, slow_puts = (Run(outputs[name]).one(workload=f"large-{name}") for name in ("beyond-memory", "cold-reads", "slow-disk-puts"))
     return {
         "headline": headline(one, by_shards[12], big_node),
         "throughput": throughput(one),
         "beyond-memory": beyond_memory(big_node),
-        "large-restarts": large_restarts(large),
-        "slow-volume": slow_volume(large.one(workload="large-cold-reads"), large.one(workload="large-slow-disk-puts")),
+        "large-restarts": large_restarts(Run(outputs["large-restarts"])),
+        "slow-volume": slow_volume(cold_reads, slow_puts),
         "restarts": restarts(one),
         "overload": overload(one.one(workload="overload")),
         "shards": shards(by_shards, [(workload, clients) for workload in ("put", "get") for clients in (64, 0)]),
