@@ -2,9 +2,9 @@ package io.ringhold.storage.sstable;
 
 import io.ringhold.storage.sstable.CacheSlots.Cached;
 import java.util.ArrayDeque;
-import java.util.LinkedHashSet;
+import java.util.LinkedHashMap;
 import java.util.Queue;
-import java.util.SequencedSet;
+import java.util.SequencedMap;
 import java.util.concurrent.atomic.LongAdder;
 
 /// The cache of verified blocks, index pages and filter pages of all shards, bounded in bytes. It
@@ -16,18 +16,19 @@ public final class BlockCache {
   private static final int SMALL_SHARE = 10;
   private static final int USES_TO_STAY = 2;
 
-  /// The cache remembers at least as many misses as blocks of this size would fit into it. So hot
-  /// small blocks are admitted even while a few large ones fill the cache.
-  private static final int BYTES_PER_GHOST = 4 << 10;
-
   private final long bytesMax;
   private final Queue<Cached> small = new ArrayDeque<>();
   private final Queue<Cached> large = new ArrayDeque<>();
-  private final SequencedSet<Long> ghosts = new LinkedHashSet<>();
+
+  /// The sizes of the entries that were recently evicted or refused, by their identities. They add
+  /// up to at most the cache's capacity, so an entry is found here if it could have stayed cached.
+  private final SequencedMap<Long, Long> ghosts = new LinkedHashMap<>();
+
   private final LongAdder hits = new LongAdder();
   private final LongAdder misses = new LongAdder();
   private long smallBytes;
   private long largeBytes;
+  private long ghostBytes;
   private long droppedBytes;
 
   public BlockCache(long bytesMax) {
@@ -64,16 +65,17 @@ public final class BlockCache {
   /// is its second miss in a short time, or if it was evicted recently. If not, it remembers the
   /// miss. Without this rule, random gets on a large node would replace the whole cache every few
   /// seconds, and each garbage collection would spend most of its pause on copying those blocks.
-  synchronized boolean admits(long identity) {
-    if (hasRoom() || ghosts.contains(identity)) {
+  synchronized boolean admits(Cached cached) {
+    if (hasRoom() || ghosts.containsKey(cached.identity())) {
       return true;
     }
-    addGhost(identity);
+    addGhost(cached);
     return false;
   }
 
   synchronized void add(Cached cached) {
-    if (ghosts.remove(cached.identity())) {
+    if (ghosts.remove(cached.identity()) instanceof Long bytes) {
+      ghostBytes -= bytes;
       addUsed(cached);
     } else {
       small.add(cached);
@@ -132,14 +134,16 @@ public final class BlockCache {
       largeBytes += oldest.bytes();
     } else {
       oldest.leave();
-      addGhost(oldest.identity());
+      addGhost(oldest);
     }
   }
 
-  private void addGhost(long identity) {
-    ghosts.add(identity);
-    if (ghosts.size() > Math.max(large.size() + small.size(), bytesMax / BYTES_PER_GHOST)) {
-      ghosts.removeFirst();
+  private void addGhost(Cached cached) {
+    if (ghosts.putIfAbsent(cached.identity(), cached.bytes()) == null) {
+      ghostBytes += cached.bytes();
+    }
+    while (ghostBytes > bytesMax) {
+      ghostBytes -= ghosts.pollFirstEntry().getValue();
     }
   }
 

@@ -102,13 +102,14 @@ abstract class CacheSlots<T> {
     return get(number, CachePolicy.ONCE);
   }
 
-  /// Asks [BlockCache#admits] about the block of a slot.
-  boolean admits(int number) {
-    return cache.admits(identity + number);
+  /// Asks [BlockCache#admits] about a block that was read for a slot.
+  boolean admits(int number, T value) {
+    var cached = cached(number, value);
+    return cache.wants(cached) && cache.admits(cached);
   }
 
   void put(int number, T value, CachePolicy policy) {
-    var cached = new Cached(this, number, (long) bytesOf(value) + OVERHEAD_BYTES);
+    var cached = cached(number, value);
     if (policy != CachePolicy.ONCE
         && cache.wants(cached)
         && SLOT.compareAndSet(slots, number, (Object) null, value)) {
@@ -118,6 +119,10 @@ abstract class CacheSlots<T> {
         cache.add(cached);
       }
     }
+  }
+
+  private Cached cached(int number, T value) {
+    return new Cached(this, number, (long) bytesOf(value) + OVERHEAD_BYTES);
   }
 
   /// Removes these blocks or pages from the cache when their table closes, and returns their size.

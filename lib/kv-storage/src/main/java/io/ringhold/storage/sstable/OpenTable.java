@@ -199,7 +199,7 @@ final class OpenTable implements Closeable {
     if (!isAt(page, slot, block.key(0)) || !isAt(page, slot, block.key(block.count() - 1))) {
       throw new CorruptFileException(parts.path(), page.offset(slot), "keys of another block");
     }
-    if (!ReadMode.REFUSABLE_GET.isCurrent() || page.blocks.admits(slot)) {
+    if (!ReadMode.REFUSABLE_GET.isCurrent() || page.blocks.admits(slot, block)) {
       page.blocks.put(slot, block, policy);
     }
     return block;
