@@ -39,7 +39,7 @@ public final class ShardMachine {
   private final Leases leases;
   private final ShardTransactions transactions;
   private final AtomicLong deletedBytes = new AtomicLong();
-  private long fence;
+  private volatile long fence;
   private long editedBytesInEntry;
 
   /// The part of the ring that the shard owns. After a split, its store may still hold other keys.
@@ -104,6 +104,11 @@ public final class ShardMachine {
   /// Returns the size of the shard's tables, or empty while they hold keys that were split off.
   public OptionalLong bytes() {
     return store.bytesOf(ShardMetadata.kept(arc, StorageKeys.HISTORY));
+  }
+
+  /// Returns the newest epoch of an applied [Command.Fence] or split. Older orders are refused.
+  public long fence() {
+    return fence;
   }
 
   /// Returns roughly how many bytes were deleted since the shard was opened. It is not replicated.

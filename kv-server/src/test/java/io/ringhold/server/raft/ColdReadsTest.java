@@ -20,6 +20,7 @@ import io.ringhold.server.shard.Refusal;
 import io.ringhold.server.shard.StorageKeys;
 import io.ringhold.server.time.BatchingScope;
 import io.ringhold.server.time.Deadline;
+import io.ringhold.storage.io.ReadMode;
 import io.ringhold.storage.io.ReadPool;
 import io.ringhold.txn.Attempt;
 import io.ringhold.txn.Txn;
@@ -116,6 +117,18 @@ class ColdReadsTest {
     assertThat(TestCluster.text(get(CACHED, new ReadBatch()).join())).isEqualTo(VALUE);
     assertThat(gets).noneMatch(CompletableFuture::isDone);
     assertThat(stalled).hasSize(1);
+  }
+
+  @Test
+  void aGetUsesTheRefusableGetMode() throws InterruptedException {
+    Set<Boolean> wasInThatMode = ConcurrentHashMap.newKeySet();
+    cluster.beforeDiskWait = () -> wasInThatMode.add(ReadMode.REFUSABLE_GET.isCurrent());
+    int number = 0;
+    for (var level : List.of(new ReadLevel.Linearizable(), new ReadLevel.Stale())) {
+      wasInThatMode.clear();
+      var _ = leader.read(new Query.Get(key(number++)), level, soon());
+      assertThat(wasInThatMode).as(level.toString()).containsExactly(true);
+    }
   }
 
   @Test

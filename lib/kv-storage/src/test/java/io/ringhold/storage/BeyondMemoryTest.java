@@ -75,13 +75,15 @@ class BeyondMemoryTest {
     long writtenWhileBusy = shard.stats().bytesWritten() - writtenBefore;
     assertThat(writtenWhileBusy).isBetween(loadedBytes / 10, loadedBytes * 2 / 3);
 
-    // A flush shows that the shard is not idle, so the timer that was running does not count.
+    // A flush restarts the idle period.
     shard.write(new WriteBatch().put(bytes(RECORDS), Bytes.EMPTY));
     shard.flush(Bytes.EMPTY);
     background.round();
     assertThat(shard.stats().bytesWritten() - writtenBefore).isLessThan(loadedBytes * 2 / 3);
 
+    long writtenBeforeIdle = shard.stats().bytesWritten();
     background.runAll();
+    assertThat(shard.stats().bytesWritten()).isGreaterThan(writtenBeforeIdle);
     assertThat(shard.stats().tableBytes()).isLessThan(loadedBytes * 19 / 20);
     shard.close();
     var reopened = engine.openShard("a");

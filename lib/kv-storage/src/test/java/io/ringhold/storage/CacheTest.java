@@ -64,7 +64,7 @@ class CacheTest {
     assertThat(missesOf(() -> readAll(KEYS / 8))).isZero();
   }
 
-  /// The other modes are those of prefetches, whose blocks must stay after one read.
+  /// Prefetches use REFUSABLE and WAITING, so those modes must cache a block at its first miss.
   @ParameterizedTest
   @CsvSource({"REFUSABLE_GET, 2", "REFUSABLE, 1", "WAITING, 1"})
   void aFullCacheTakesTheBlockOfAGetOnlyAtItsSecondMiss(ReadMode mode, int misses) {
@@ -77,7 +77,7 @@ class CacheTest {
   }
 
   @Test
-  void hotSmallBlocksAreAdmittedToACacheThatAFewLargeOnesFill() {
+  void aCacheFullOfLargeBlocksAdmitsHotSmallOnes() {
     useCacheOf(1_000_000);
     merge();
     Shard other = engine.openShard("large");

@@ -139,7 +139,7 @@ public final class ReplicaReader {
     return confirmation.confirm(replica.view(), deadline)
             instanceof ReadIndexResult.Denied(var refusal)
         ? new GroupReport.Unconfirmed(refusal.message())
-        : replica.view().report(replica.bytes());
+        : replica.view().report(replica.bytes(), replica.machine().fence());
   }
 
   private QueryResult markIfContested(Query query, QueryResult answer) {

@@ -67,7 +67,8 @@ public final class CompactionPicker {
   ///
   /// @param kept accepts the keys that may still be read
   /// @param roomBytes the disk space for the result. With little, smaller key ranges are compacted
-  /// @param isIdle whether the shard is idle. It is called only if that decides about a merge
+  /// @param isIdle returns whether the shard is idle. A call may start a timer, so the picker calls
+  ///   it only when the choice of a merge depends on the answer
   public @Nullable Compaction pick(
       Version version, Predicate<Entry> kept, long nowMs, long roomBytes, BooleanSupplier isIdle) {
     var partitions = Partition.allOf(version);

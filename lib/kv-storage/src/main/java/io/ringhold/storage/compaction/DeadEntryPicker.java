@@ -81,9 +81,9 @@ final class DeadEntryPicker {
 
   private Optional<Compaction> pickCostly(
       List<CostlyMerge> oldestFirst, long nowMs, BooleanSupplier isIdle) {
-    var withMany = oldestFirst.stream().filter(CostlyMerge::hasManyTombstones).findFirst();
-    if (withMany.isPresent() && (tryUseEarnedMerge(nowMs) || isIdle.getAsBoolean())) {
-      return withMany.map(CostlyMerge::plan);
+    var tombstoneHeavy = oldestFirst.stream().filter(CostlyMerge::hasManyTombstones).findFirst();
+    if (tombstoneHeavy.isPresent() && (tryUseEarnedMerge(nowMs) || isIdle.getAsBoolean())) {
+      return tombstoneHeavy.map(CostlyMerge::plan);
     }
     if (oldestFirst.isEmpty() || nowMs < nextCostlyAtMs) {
       return Optional.empty();

@@ -20,14 +20,14 @@ import java.util.function.LongSupplier;
 /// Writes the output of a flush or compaction into as many tables as it takes. When it returns, the
 /// tables and their names are durable.
 ///
-/// @param blockBytes gives the size at which blocks end. Each call of [#write] asks it once
+/// @param currentBlockBytes returns the target size of a data block. Each [#write] asks it once
 /// @param numbers gives each table its number
 /// @param cancelled polled before each entry; true ends the work with [CancelledException]
 /// @param wrote receives byte counts as they are written, and may block to limit the rate
 public record TableOutput(
     FileSystem files,
     Path directory,
-    IntSupplier blockBytes,
+    IntSupplier currentBlockBytes,
     long tableBytesMax,
     LongSupplier numbers,
     BooleanSupplier cancelled,
@@ -67,10 +67,10 @@ public record TableOutput(
       List<Path> begun)
       throws IOException {
     var ahead = new ArrayDeque<>(borders);
-    int blockSize = blockBytes.getAsInt();
+    int blockBytes = currentBlockBytes.getAsInt();
     for (boolean more = newest.next(); more; ) {
       var _ = passBorders(newest, ahead, 0);
-      try (var writer = begin(blockSize, compress, begun)) {
+      try (var writer = begin(blockBytes, compress, begun)) {
         long told = 0;
         do {
           if (cancelled.getAsBoolean()) {
@@ -102,9 +102,9 @@ public record TableOutput(
     return endsTable;
   }
 
-  private TableWriter begin(int blockSize, boolean compress, List<Path> begun) throws IOException {
+  private TableWriter begin(int blockBytes, boolean compress, List<Path> begun) throws IOException {
     long number = numbers.getAsLong();
     begun.add(directory.resolve(TableInfo.fileName(number)));
-    return new TableWriter(files, directory, number, TableId.random(), blockSize, compress);
+    return new TableWriter(files, directory, number, TableId.random(), blockBytes, compress);
   }
 }

@@ -5,7 +5,9 @@ import java.lang.ref.WeakReference;
 import java.util.Arrays;
 
 /// Serves reads that follow each other from one larger read. The file must not change.
-final class ReadAhead implements ReadFile {
+///
+/// It reads ahead at most as many bytes as were just read in a row, so a short run wastes little.
+public final class ReadAhead implements ReadFile {
   static final int WINDOW_BYTES = 128 << 10;
 
   private final ReadFile file;
@@ -15,9 +17,10 @@ final class ReadAhead implements ReadFile {
   private WeakReference<byte[]> window = new WeakReference<>(null);
 
   private long windowAt;
+  private long runAt;
   private long lastEnd;
 
-  ReadAhead(ReadFile file, long size) {
+  public ReadAhead(ReadFile file, long size) {
     this.file = file;
     this.size = size;
   }
@@ -29,12 +32,14 @@ final class ReadAhead implements ReadFile {
 
   @Override
   public synchronized byte[] read(long offset, int length) throws IOException {
-    boolean follows = offset == lastEnd;
+    if (offset != lastEnd) {
+      runAt = offset;
+    }
     lastEnd = offset + length;
     byte[] bytes = window.get();
     if (bytes == null || offset < windowAt || lastEnd > windowAt + bytes.length) {
-      long ahead = Math.min(WINDOW_BYTES, size - offset);
-      if (!follows || ahead <= length) {
+      long ahead = Math.min(Math.min(WINDOW_BYTES, lastEnd - runAt), size - offset);
+      if (ahead <= length) {
         return file.read(offset, length);
       }
       bytes = file.read(offset, (int) ahead);

@@ -7,8 +7,9 @@ public enum ReadMode {
   CACHE_ONLY,
   /// A read that misses the cache waits for the disk, or is refused if the [ReadPool] is full.
   REFUSABLE,
-  /// Like [#REFUSABLE], for a get whose result is used at once. Unlike a prefetch, it does not need
-  /// its data block to stay in the cache, so a full cache takes the block only at its second miss.
+  /// Like [#REFUSABLE], for a get whose result is used at once. A prefetch needs its data block to
+  /// stay in the cache, and such a get does not. So a full cache admits the block only on its
+  /// second miss.
   REFUSABLE_GET,
   /// The read is never refused, and does not queue behind refusable ones. It is for work that must
   /// not fail and whose amount is bounded, such as the prefetch for a log entry.

@@ -11,7 +11,7 @@ import java.util.concurrent.atomic.LongAdder;
 /// evicts by S3-FIFO (Yang and others 2023): new entries pass through a small queue, and reach the
 /// large one only if they are read again, there or soon after eviction. So a full scan evicts
 /// nothing that is in use. Pages stay longer than blocks: see [CacheSlots#afterUse]. The block of a
-/// client's get must also pass [#admits].
+/// client's get must also pass [#admitOrRecordMiss].
 public final class BlockCache {
   private static final int SMALL_SHARE = 10;
   private static final int USES_TO_STAY = 2;
@@ -20,8 +20,8 @@ public final class BlockCache {
   private final Queue<Cached> small = new ArrayDeque<>();
   private final Queue<Cached> large = new ArrayDeque<>();
 
-  /// The sizes of the entries that were recently evicted or refused, by their identities. They add
-  /// up to at most the cache's capacity, so an entry is found here if it could have stayed cached.
+  /// Maps the identity of each entry that was recently refused, or evicted from the small queue, to
+  /// its size. The oldest are dropped once their sizes add up to more than the cache's capacity.
   private final SequencedMap<Long, Long> ghosts = new LinkedHashMap<>();
 
   private final LongAdder hits = new LongAdder();
@@ -61,11 +61,11 @@ public final class BlockCache {
     return cached.bytes() <= bytesMax / 4;
   }
 
-  /// Returns whether to cache a block that may never be read again: only if there is room, if this
-  /// is its second miss in a short time, or if it was evicted recently. If not, it remembers the
-  /// miss. Without this rule, random gets on a large node would replace the whole cache every few
+  /// Returns whether to cache a block that may never be read again: only if there is room, or if it
+  /// is among the [#ghosts]. A refused block becomes a ghost, and is admitted on its next miss.
+  /// Without this rule, random gets on a large node would replace the whole cache every few
   /// seconds, and each garbage collection would spend most of its pause on copying those blocks.
-  synchronized boolean admits(Cached cached) {
+  synchronized boolean admitOrRecordMiss(Cached cached) {
     if (hasRoom() || ghosts.containsKey(cached.identity())) {
       return true;
     }

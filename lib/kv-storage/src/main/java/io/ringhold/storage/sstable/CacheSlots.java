@@ -102,16 +102,11 @@ abstract class CacheSlots<T> {
     return get(number, CachePolicy.ONCE);
   }
 
-  /// Asks [BlockCache#admits] about a block that was read for a slot.
-  boolean admits(int number, T value) {
-    var cached = cached(number, value);
-    return cache.wants(cached) && cache.admits(cached);
-  }
-
   void put(int number, T value, CachePolicy policy) {
-    var cached = cached(number, value);
+    var cached = new Cached(this, number, (long) bytesOf(value) + OVERHEAD_BYTES);
     if (policy != CachePolicy.ONCE
         && cache.wants(cached)
+        && (policy != CachePolicy.SECOND_MISS || cache.admitOrRecordMiss(cached))
         && SLOT.compareAndSet(slots, number, (Object) null, value)) {
       if (policy == CachePolicy.AHEAD) {
         cache.addUsed(cached);
@@ -119,10 +114,6 @@ abstract class CacheSlots<T> {
         cache.add(cached);
       }
     }
-  }
-
-  private Cached cached(int number, T value) {
-    return new Cached(this, number, (long) bytesOf(value) + OVERHEAD_BYTES);
   }
 
   /// Removes these blocks or pages from the cache when their table closes, and returns their size.

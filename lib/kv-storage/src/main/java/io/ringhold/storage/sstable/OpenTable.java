@@ -4,6 +4,7 @@ import io.ringhold.storage.entry.Entry;
 import io.ringhold.storage.io.ByteReader;
 import io.ringhold.storage.io.CorruptFileException;
 import io.ringhold.storage.io.FileSystem;
+import io.ringhold.storage.io.ReadAhead;
 import io.ringhold.storage.io.ReadFile;
 import io.ringhold.storage.io.ReadMode;
 import java.io.Closeable;
@@ -175,10 +176,22 @@ final class OpenTable implements Closeable {
     return block(index.page(number / IndexPage.BLOCKS, policy), number % IndexPage.BLOCKS, policy);
   }
 
+  /// Returns a reader for the blocks of one cursor. It reads ahead for an ascending scan, because a
+  /// scan runs on a virtual thread, which may have to hand each read to another thread.
+  PartReader readerFor(CachePolicy policy) {
+    return policy == CachePolicy.ASKED
+        ? new PartReader(parts.path(), new ReadAhead(parts.file(), info.bytes()), parts.id())
+        : parts;
+  }
+
   Block block(IndexPage page, int slot, CachePolicy policy) throws IOException {
+    return block(page, slot, policy, parts);
+  }
+
+  Block block(IndexPage page, int slot, CachePolicy policy, PartReader reader) throws IOException {
     var block = page.blocks.get(slot, policy);
     if (block == null) {
-      return load(page, slot, policy);
+      return load(page, slot, policy, reader);
     }
     if (policy == CachePolicy.ASKED) {
       cache.hit();
@@ -191,17 +204,17 @@ final class OpenTable implements Closeable {
     return page != null && page.blocks.peek(page.floor(key)) != null;
   }
 
-  private Block load(IndexPage page, int slot, CachePolicy policy) throws IOException {
-    var block = parts.read(page.offset(slot), page.length(slot), Block::new);
+  private Block load(IndexPage page, int slot, CachePolicy policy, PartReader reader)
+      throws IOException {
+    var block = reader.read(page.offset(slot), page.length(slot), Block::new);
     if (policy == CachePolicy.ASKED) {
       cache.missed();
     }
     if (!isAt(page, slot, block.key(0)) || !isAt(page, slot, block.key(block.count() - 1))) {
       throw new CorruptFileException(parts.path(), page.offset(slot), "keys of another block");
     }
-    if (!ReadMode.REFUSABLE_GET.isCurrent() || page.blocks.admits(slot, block)) {
-      page.blocks.put(slot, block, policy);
-    }
+    boolean isClientGet = policy == CachePolicy.ASKED && ReadMode.REFUSABLE_GET.isCurrent();
+    page.blocks.put(slot, block, isClientGet ? CachePolicy.SECOND_MISS : policy);
     return block;
   }
 

@@ -15,6 +15,9 @@ final class TableCursor extends EntryCursor {
   private int number;
   private @Nullable Block block;
 
+  /// Reads the blocks after the first. It is created late, as most cursors need only one block.
+  private @Nullable PartReader reader;
+
   /// The index within the current block of the entry to return next.
   private int index;
 
@@ -72,7 +75,10 @@ final class TableCursor extends EntryCursor {
     if (page.number() != number / IndexPage.BLOCKS) {
       page = table.index().page(number / IndexPage.BLOCKS, policy);
     }
-    return table.block(page, number % IndexPage.BLOCKS, policy);
+    if (reader == null) {
+      reader = table.readerFor(policy);
+    }
+    return table.block(page, number % IndexPage.BLOCKS, policy, reader);
   }
 
   private boolean end() {

@@ -105,6 +105,17 @@ class PagedTableTest {
     assertThat(bytesToSeek(table, keys.get(200))).as("a page, too").isGreaterThan(1_900);
   }
 
+  @Test
+  void aLongScanReadsManyBlocksAtOnce() throws IOException {
+    var keys = numbered(5_000);
+    var scan = write(keys, new BlockCache(0)).cursor(Span.all());
+    long before = files.reads();
+    for (var key : keys) {
+      assertThat(scan.next() && scan.compareKey(key.array()) == 0).isTrue();
+    }
+    assertThat(files.reads() - before).isLessThan(keys.size() / 10);
+  }
+
   private long bytesToSeek(Table table, Bytes key) throws IOException {
     long before = files.bytesRead();
     assertThat(firstTwo(table, new Span(key.array(), null, Span.Way.ASCENDING))).startsWith(key);
