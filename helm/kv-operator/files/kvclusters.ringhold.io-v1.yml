@@ -3015,6 +3015,9 @@ spec:
                     - "Refused"
                     - "Requested"
                     type: "string"
+                  unanswered:
+                    description: "True if a member may have stored the plan without answering. The operator then keeps asking, even if other members compute a different plan or find no usable replica."
+                    type: "boolean"
                 type: "object"
               replacing:
                 description: "Deprecated: for each member in spec.replace, the disk that it had when it was put there."

@@ -14,8 +14,20 @@ import org.jspecify.annotations.Nullable;
 ///   and a silent node delays only the requests in flight
 record AnyNodeCaller(
     ClusterBinding binding, Duration deadline, Duration attemptTimeout, boolean staysWithOneNode) {
-  private static final Set<String> MADE_BY_ITSELF =
-      Set.of("EPOCH_OLD", "UNAUTHENTICATED", "PERMISSION_DENIED");
+  /// The refusals of a retry that do not show that an earlier attempt has failed. That attempt may
+  /// have made the epoch old, or taken the caller's own rights away. Another cluster knows nothing
+  /// of it. A recovery that a crashed survivor has stored can be refused by the other survivors.
+  private static final Set<String> INCONCLUSIVE_REFUSALS =
+      Set.of(
+          "EPOCH_OLD",
+          "UNAUTHENTICATED",
+          "PERMISSION_DENIED",
+          AttemptFailure.WRONG_CLUSTER,
+          "PLAN_CHANGED",
+          "MAJORITY_ANSWERS",
+          "NO_COPY",
+          "BUILD_TOO_OLD",
+          "REPLAY_FAILED");
 
   AnyNodeCaller(ClusterBinding binding, Duration deadline, Duration attemptTimeout) {
     this(binding, deadline, attemptTimeout, false);
@@ -123,12 +135,8 @@ record AnyNodeCaller(
     }
   }
 
-  // An attempt in doubt may have made the epoch old, or taken the caller's own rights away.
-  // Another cluster knows nothing of that attempt.
   private static KvException refused(AttemptFailure failure, @Nullable AttemptFailure doubt) {
-    return doubt != null
-            && (MADE_BY_ITSELF.contains(failure.reason())
-                || failure.reason().equals(AttemptFailure.WRONG_CLUSTER))
+    return doubt != null && INCONCLUSIVE_REFUSALS.contains(failure.reason())
         ? indeterminate(doubt)
         : failure.as(Kind.REFUSED);
   }

@@ -115,6 +115,18 @@ class KvAdminTest {
   }
 
   @Test
+  void aRefusedRecoveryPlanDoesNotHideAnAttemptInDoubt() {
+    var refusal = error(Errors.refused(Status.Code.FAILED_PRECONDITION, "PLAN_CHANGED"));
+    try (var client = cluster.client()) {
+      cluster.metaFaults.add(refusal);
+      assertThat(drain(client).kind()).isEqualTo(Kind.REFUSED);
+      cluster.metaFaults.add(error(Errors.indeterminate()));
+      cluster.metaFaults.add(refusal);
+      assertThat(drain(client).kind()).isEqualTo(Kind.INDETERMINATE);
+    }
+  }
+
+  @Test
   void aChangeThatMayHaveTakenTheCallersOwnRightsIsIndeterminate() {
     cluster.metaFaults.add(error(Errors.indeterminate()));
     cluster.metaFaults.add(error(Errors.refused(Status.Code.UNAUTHENTICATED, "UNAUTHENTICATED")));

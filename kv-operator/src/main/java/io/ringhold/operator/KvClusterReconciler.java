@@ -222,7 +222,8 @@ public final class KvClusterReconciler implements Reconciler<KvCluster> {
     } catch (AdminCallException e) {
       meters.refused(e.reason());
       RecoveryStatus recovery =
-          Recovery.failed(seen, action, e.reason(), String.valueOf(e.getMessage()));
+          Recovery.failed(
+              seen, action, e.reason(), String.valueOf(e.getMessage()), e.isUnanswered());
       // The cluster has changed since it was observed, or its survivors restart. Observe again.
       boolean isExpected = e.reason().equals("EPOCH_OLD") || Recovery.isProgressCheck(seen, action);
       return new Outcome(isExpected ? null : e.getMessage(), recovery);

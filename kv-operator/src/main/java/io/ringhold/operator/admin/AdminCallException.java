@@ -13,14 +13,16 @@ public final class AdminCallException extends Exception {
   private static final long serialVersionUID = 1L;
 
   private final String reason;
+  private final boolean isUnanswered;
 
-  private AdminCallException(String reason, String message, Throwable cause) {
+  private AdminCallException(String reason, String message, Throwable cause, boolean isUnanswered) {
     super(message, cause);
     this.reason = reason;
+    this.isUnanswered = isUnanswered;
   }
 
   static AdminCallException of(String member, Duration timeout, StatusRuntimeException e) {
-    return new AdminCallException(reason(e), member + said(timeout, e), e);
+    return new AdminCallException(reason(e), member + said(timeout, e), e, false);
   }
 
   /// Returns the text after a member's name in an error, such as " did not answer within 8 s".
@@ -38,14 +40,25 @@ public final class AdminCallException extends Exception {
     return ": " + (why == null ? e.getStatus().getCode() : why);
   }
 
+  /// Returns this failure with the mark that a member may have received the call without answering.
+  AdminCallException asUnanswered() {
+    return new AdminCallException(reason, String.valueOf(getMessage()), this, true);
+  }
+
   static AdminCallException nobody() {
     return new AdminCallException(
-        "UNREACHABLE", "no member runs", new IllegalStateException("no pods"));
+        "UNREACHABLE", "no member runs", new IllegalStateException("no pods"), false);
   }
 
   /// Returns the server's reason, such as `EPOCH_OLD`, or the gRPC status code if none was sent.
   public String reason() {
     return reason;
+  }
+
+  /// Whether a member may have stored the recovery plan without answering. If so, [#reason] may
+  /// come from a different member, which was asked afterwards.
+  public boolean isUnanswered() {
+    return isUnanswered;
   }
 
   /// Returns the root cause's message after its last ": ", which omits addresses and call names.

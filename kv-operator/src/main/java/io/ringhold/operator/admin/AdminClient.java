@@ -1,16 +1,19 @@
 package io.ringhold.operator.admin;
 
+import com.google.rpc.ErrorInfo;
 import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
 import io.ringhold.api.admin.v1.AdminGrpc;
 import io.ringhold.api.admin.v1.AdminGrpc.AdminBlockingStub;
 import io.ringhold.api.admin.v1.RecoverRequest;
 import io.ringhold.api.admin.v1.StatusRequest;
+import io.ringhold.api.status.StatusDetails;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 
 /// Sends an admin RPC to a cluster's members in turn until one responds. Every change carries the
@@ -62,11 +65,30 @@ public final class AdminClient {
   /// so the deadline is long; a short status call comes first, to skip members that hang.
   public void confirmRecovery(String planId) throws AdminCallException {
     var request = RecoverRequest.newBuilder().setConfirmPlanId(planId).build();
-    call(stub -> {
-      var _ = stub.status(StatusRequest.getDefaultInstance());
-      return stub.withDeadlineAfter(REPLAY_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
-          .recover(request);
-    });
+    var isUnanswered = new AtomicBoolean();
+    try {
+      call(stub -> {
+        var _ = stub.status(StatusRequest.getDefaultInstance());
+        try {
+          return stub.withDeadlineAfter(REPLAY_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+              .recover(request);
+        } catch (StatusRuntimeException e) {
+          isUnanswered.compareAndSet(false, hasUnknownOutcome(e));
+          throw e;
+        }
+      });
+    } catch (AdminCallException e) {
+      throw isUnanswered.get() ? e.asUnanswered() : e;
+    }
+  }
+
+  private static boolean hasUnknownOutcome(StatusRuntimeException e) {
+    return switch (e.getStatus().getCode()) {
+      case DEADLINE_EXCEEDED, CANCELLED, UNKNOWN, INTERNAL -> true;
+      // A member that declines a call gives a reason, and a lost connection has none.
+      case UNAVAILABLE -> StatusDetails.find(e, ErrorInfo.class).isEmpty();
+      default -> false;
+    };
   }
 
   /// Whether the error is a refusal by the cluster, which every other member would repeat.

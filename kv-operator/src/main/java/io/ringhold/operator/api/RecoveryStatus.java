@@ -1,5 +1,8 @@
 package io.ringhold.operator.api;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
+import org.jspecify.annotations.Nullable;
+
 /// What has become of the last `spec.recover`.
 public final class RecoveryStatus {
   /// Id of the plan.
@@ -10,6 +13,11 @@ public final class RecoveryStatus {
 
   /// What it waits for, or why it was refused.
   public String message = "";
+
+  /// True if a member may have stored the plan without answering. The operator then keeps asking,
+  /// even if other members compute a different plan or find no usable replica.
+  @JsonInclude(JsonInclude.Include.NON_NULL)
+  public @Nullable Boolean unanswered;
 
   /// The steps of a recovery.
   public enum RecoveryState {

@@ -17,8 +17,9 @@ import org.jspecify.annotations.Nullable;
 /// Passes the plan in `spec.recover` to the survivors once, and adopts the cluster that they found.
 ///
 /// A plan that was not carried out matches again whenever the same members are down, if only for a
-/// restart. So a request expires, a refusal is final, and a new KvCluster ignores the plan that it
-/// was created with. Removing the field cancels the plan.
+/// restart. So a request expires, a refusal ends it, and a new KvCluster ignores the plan that it
+/// was created with. Removing the field cancels the plan. After an unanswered call, a request
+/// outlasts the [#REFUSALS_AFTER_A_CRASH].
 public final class Recovery {
   public static final String ADVICE =
       "If the disks of a majority are lost for good, run kv recover in a surviving pod, read its plan, and set spec.recover.planId";
@@ -35,6 +36,10 @@ public final class Recovery {
           "BUILD_TOO_OLD",
           "REPLAY_FAILED",
           "UNIMPLEMENTED");
+
+  /// The refusals that do not end a request after an unanswered call. If a survivor has stored the
+  /// plan and crashed, the others count it as lost. They then compute another plan, or none.
+  private static final Set<String> REFUSALS_AFTER_A_CRASH = Set.of("PLAN_CHANGED", "NO_COPY");
 
   /// The error reasons after which another request to cancel would change nothing.
   private static final Set<String> NOTHING_TO_CANCEL =
@@ -139,8 +144,8 @@ public final class Recovery {
       return before.state == RecoveryState.Requested && isExpired(seen)
           ? refused(
               before.planId,
-              "no surviving member has confirmed the plan within %d minutes, so the operator has stopped asking. An attempt that has begun may still recover the cluster"
-                  .formatted(REQUEST_TIMEOUT.toMinutes()))
+              "no surviving member has confirmed the plan within %d minutes, so the operator has stopped asking. An attempt that has begun may still recover the cluster. %s"
+                  .formatted(REQUEST_TIMEOUT.toMinutes(), howToCancel(before.planId)))
           : before;
     }
     return seen.status().observedGeneration == null
@@ -192,9 +197,11 @@ public final class Recovery {
         && now.state == RecoveryState.Confirmed;
   }
 
-  /// Returns a Refused `status.recovery` if this failed action ends the recovery, or else null.
+  /// Returns `status.recovery` after a failed action, or null if the failure does not change it.
+  ///
+  /// @param isUnanswered whether a member may have received the action without answering
   public static @Nullable RecoveryStatus failed(
-      ObservedState seen, Action action, String reason, String message) {
+      ObservedState seen, Action action, String reason, String message, boolean isUnanswered) {
     String why = reason + " from " + message;
     if (action instanceof Action.CancelRecovery(var planId) && NOTHING_TO_CANCEL.contains(reason)) {
       return in(RecoveryState.Refused, planId, "spec.recover was removed; " + why);
@@ -205,10 +212,35 @@ public final class Recovery {
     if (reason.equals("PLAN_ENDED")) {
       return in(RecoveryState.Refused, planId, why);
     }
-    // A member that is no survivor refuses a plan that the survivors may still carry out.
-    return REFUSALS.contains(reason) && !isProgressCheck(seen, action)
-        ? refused(planId, why)
-        : null;
+    if (!(status(seen) instanceof RecoveryStatus now) || now.state != RecoveryState.Requested) {
+      // A member that is no survivor refuses a plan that the survivors may still carry out.
+      return null;
+    }
+    if (!isUnanswered && now.unanswered == null) {
+      return REFUSALS.contains(reason) ? refused(planId, why) : null;
+    }
+    return REFUSALS.contains(reason) && !REFUSALS_AFTER_A_CRASH.contains(reason)
+        ? refused(
+            planId,
+            "%s. An attempt that got no answer may still recover the cluster. %s"
+                .formatted(why, howToCancel(planId)))
+        : unanswered(planId);
+  }
+
+  private static String howToCancel(String planId) {
+    return "To cancel it while it is undecided, run kv recover --cancel %s in a surviving pod"
+        .formatted(planId);
+  }
+
+  private static RecoveryStatus unanswered(String planId) {
+    RecoveryStatus status =
+        in(
+            RecoveryState.Requested,
+            planId,
+            "a member has not answered, and may have stored the plan %s, so the operator keeps asking"
+                .formatted(planId));
+    status.unanswered = true;
+    return status;
   }
 
   private static RecoveryStatus refused(String planId, String why) {

@@ -13,6 +13,7 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 final class RecoveryTest {
@@ -121,6 +122,54 @@ final class RecoveryTest {
     run.looks(1);
     confirm(World.PLAN);
     requireRecovery();
+  }
+
+  /// Confirms the plan. One member does not answer, and the others refuse it from then on.
+  private void confirmWithoutAnswer(String firstFailure, String laterFailure) {
+    loseDisks(0, 1);
+    confirm(World.PLAN);
+    world.confirmationFailure = firstFailure;
+    world.isConfirmationUnanswered = true;
+    run.looks(3);
+    world.confirmationFailure = laterFailure;
+    world.isConfirmationUnanswered = false;
+    run.looks(1);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"UNAVAILABLE, true", "UNAVAILABLE, false", "PLAN_CHANGED, true", "NO_COPY, true"})
+  void afterAnUnansweredConfirmationAChangedPlanDoesNotEndTheRequest(
+      String firstFailure, boolean survivorReturns) {
+    confirmWithoutAnswer(firstFailure, "PLAN_CHANGED");
+    requireNoRecovery();
+    assertThat(recovered().getReason()).isEqualTo("Requested");
+
+    world.confirmationFailure = "";
+    if (survivorReturns) {
+      requireRecovery();
+    } else {
+      world.now = world.now.plus(Duration.ofMinutes(15));
+      requireNoRecovery();
+      assertThat(recovered().getMessage())
+          .contains("may still recover the cluster", "kv recover --cancel");
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "UNAVAILABLE, MAJORITY_ANSWERS",
+    "MAJORITY_ANSWERS, PLAN_CHANGED",
+    "UNAVAILABLE, REPLAY_FAILED",
+    "REPLAY_FAILED, PLAN_CHANGED"
+  })
+  void afterAnUnansweredConfirmationOtherRefusalsEndTheRequestWithAWarning(
+      String firstFailure, String laterFailure) {
+    confirmWithoutAnswer(firstFailure, laterFailure);
+    world.confirmationFailure = "";
+    requireNoRecovery();
+    assertThat(recovered().getReason()).isEqualTo("Refused");
+    assertThat(recovered().getMessage())
+        .contains("may still recover the cluster", "kv recover --cancel");
   }
 
   @Test

@@ -107,7 +107,11 @@ final class Run {
           isDone
               ? Recovery.succeeded(plan.action())
               : Recovery.failed(
-                  seen, plan.action(), world.recoveryFailure(plan.action()), "a member");
+                  seen,
+                  plan.action(),
+                  world.recoveryFailure(plan.action()),
+                  "a member",
+                  world.isConfirmationUnanswered);
       if (takesAway(seen, plan.action())) {
         taken.add(plan.action());
       }

@@ -58,6 +58,12 @@ final class World {
   /// Keeps a confirmed recovery from its decision.
   boolean survivorsWait;
 
+  /// If set, each confirmation fails with this reason.
+  String confirmationFailure = "";
+
+  /// Whether each failed confirmation also reports that a member may have stored the plan.
+  boolean isConfirmationUnanswered;
+
   /// A pod that has a machine is not up at once.
   private static final int START_ROUNDS = 2;
 
@@ -311,6 +317,9 @@ final class World {
         case WAITING, ENDED -> "";
         case DECIDED -> "ALREADY_DECIDED";
       };
+    }
+    if (!confirmationFailure.isEmpty()) {
+      return confirmationFailure;
     }
     if (planId.equals(PLAN) && confirmation != Confirmation.NONE) {
       return confirmation == Confirmation.ENDED ? "PLAN_ENDED" : "";

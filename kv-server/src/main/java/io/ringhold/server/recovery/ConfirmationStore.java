@@ -44,7 +44,7 @@ final class ConfirmationStore {
       end(
           held.planId(),
           held.storedAt().equals(Instant.EPOCH)
-              ? "an older version stored it without its time"
+              ? "its time was not stored (by an older version, or in a crash while another plan replaced it)"
               : "it was not carried out within %d minutes"
                   .formatted(Confirmation.LIFETIME.toMinutes()));
     }

@@ -106,7 +106,7 @@ public final class RecoveryCoordinator {
       requireNotEnded(planId);
       throw Errors.verbRefused(
           "PLAN_CHANGED",
-          "that is not the plan for the nodes and copies that answer now; this request changed nothing. Run kv recover again, and read the new plan");
+          "that is not the plan for the nodes and copies that answer now; this request changed nothing. If a survivor of that plan is down, start it first: it may have stored an earlier confirmation, and then continues the recovery. Otherwise run kv recover again, and read the new plan");
     }
     self.stopFor(planId, plan.survivors());
     stopOthers(plan);

@@ -87,6 +87,14 @@ class RecoverIT extends WithUsers {
     assertThat(kv("recover").text()).contains(planId, "later_writes").doesNotContain("everything");
     try (var client = admin()) {
       assertThatThrownBy(() -> client.admin().recover(planId)).isInstanceOf(KvException.class);
+      // The survivor has crashed before it stored the file `stop`, so nothing is confirmed yet.
+      assertThat(patiently().until(client.admin()::planRecovery, _ -> true).planId())
+          .isEqualTo(planId);
+      assertThat(crashes(survivor)).singleElement().asString().endsWith("stored confirmation");
+      assertThatThrownBy(() -> client.admin().recover(planId)).isInstanceOf(KvException.class);
+      await()
+          .atMost(PATIENCE)
+          .until(() -> crashes(survivor), lines -> lines.getLast().endsWith("stored stop"));
     }
     // Each step costs the start of a JVM, so the time limit is for one step.
     for (List<String> seen = crashes(survivor);
