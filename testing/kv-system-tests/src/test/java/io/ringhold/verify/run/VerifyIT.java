@@ -26,17 +26,19 @@ class VerifyIT {
   Path directory;
 
   private final ByteArrayOutputStream out = new ByteArrayOutputStream();
+  private final ByteArrayOutputStream progress = new ByteArrayOutputStream();
 
   @Test
   void killsUnderLoadEndOk() throws Exception {
     String minutes = Soak.or("0.3", "0.5");
-    assertThat(verify(load("--nemesis", "kill", "--restores", "2", "--minutes", minutes)))
-        .isEqualTo(ExitCode.OK);
+    verify(ExitCode.OK, load("--nemesis", "kill", "--restores", "2", "--minutes", minutes));
     assertThat(out.toString(StandardCharsets.UTF_8))
         .contains("\"verdict\":\"OK\"", "\"kill\":", "\"replica_differences\":[]")
         .contains("\"restores\":2")
         .doesNotContain("\"wrote_across_shards\":0");
-    assertThat(directory.resolve("report.html")).content().contains("<svg", "kill leader");
+    assertThat(directory.resolve("report.html"))
+        .content()
+        .containsPattern("<title>(leader|any|all): node-");
     assertThat(directory.resolve("faults.jsonl"))
         .content()
         .as("the kill that is under way at the end of the faults is not broken off")
@@ -48,21 +50,20 @@ class VerifyIT {
   /// The negative control: reads that ask for less than they are judged by.
   @Test
   void readsThatAreNotConfirmedAreCaught() throws Exception {
-    assertThat(
-            verify(
-                load("--stale-reads", "--nemesis", "pause", "--minutes", Soak.or("0.15", "0.5"))))
-        .isEqualTo(ExitCode.REFUSED);
+    verify(
+        ExitCode.REFUSED,
+        load("--stale-reads", "--nemesis", "pause", "--minutes", Soak.or("0.15", "0.5")));
     assertThat(out.toString(StandardCharsets.UTF_8))
         .contains("\"verdict\":\"VIOLATED\"", "\"linearizability\":");
   }
 
   @Test
-  void aRunWithTooLittleLoadIsVoid() throws Exception {
+  void aRunWithTooLittleLoadIsVoidEvenAfterItsOvertime() throws Exception {
     String size =
         Soak.or(
             "--nodes 1 --shards 1 --clients 32 --rate 5 --minutes 0.1", "--rate 20 --minutes 0.2");
-    assertThat(verify(List.of(("--nemesis none " + size).split(" "))))
-        .isEqualTo(ExitCode.UNAVAILABLE);
+    verify(ExitCode.UNAVAILABLE, List.of(("--nemesis none " + size).split(" ")));
+    assertThat(progress.toString(StandardCharsets.UTF_8)).contains("overtime without faults");
     assertThat(out.toString(StandardCharsets.UTF_8))
         .contains("\"verdict\":\"VOID\"", "operations per second and client");
   }
@@ -77,7 +78,7 @@ class VerifyIT {
     return all;
   }
 
-  private int verify(List<String> arguments) throws Exception {
+  private void verify(int expectedExitCode, List<String> arguments) throws Exception {
     var all = new ArrayList<>(arguments);
     all.addAll(
         List.of(
@@ -86,12 +87,18 @@ class VerifyIT {
             Long.toString(Seeds.next("VerifyIT") & 0xffff),
             "--out",
             directory.toString()));
-    int exitCode = Main.run(console(), all.toArray(String[]::new));
-    // For the report of a failed test.
-    System.out.println(out.toString(StandardCharsets.UTF_8));
+    int exitCode;
+    try {
+      exitCode = Main.run(console(), all.toArray(String[]::new));
+    } finally {
+      // The report of a failed test needs this output, also after a timeout.
+      System.out.println(
+          progress.toString(StandardCharsets.UTF_8) + out.toString(StandardCharsets.UTF_8));
+    }
+    // The summary begins with the verdict and its reasons, so a shortened message still has them.
+    assertThat(exitCode).as("%s", out.toString(StandardCharsets.UTF_8)).isEqualTo(expectedExitCode);
     assertThat(Json.parse(Files.readString(directory.resolve("summary.json")).strip()))
         .isInstanceOf(Json.Struct.class);
-    return exitCode;
   }
 
   private Console console() {
@@ -99,7 +106,7 @@ class VerifyIT {
     return new Console(
         InputStream.nullInputStream(),
         out,
-        new PrintStream(System.out, true, StandardCharsets.UTF_8),
+        new PrintStream(progress, true, StandardCharsets.UTF_8),
         false,
         false,
         "kv",

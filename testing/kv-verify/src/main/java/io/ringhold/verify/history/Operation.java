@@ -53,6 +53,10 @@ public record Operation(
     return outcome instanceof Outcome.Ok;
   }
 
+  public boolean isAcknowledgedWrite() {
+    return action.isWrite() && isOk();
+  }
+
   /// Whether the shard itself has responded, with a success or with a failed condition.
   public boolean isAnswered() {
     return switch (outcome) {

@@ -44,7 +44,7 @@ public record RunSummary(
   /// Computes a run's statistics and verdict. `notLookedAt` adds to its list of untested features.
   public static RunSummary of(RunEvidence evidence, List<String> notLookedAt) {
     Duration length = Duration.ofNanos(evidence.endNanos() - evidence.beginNanos());
-    List<String> reasons = VoidReasons.in(evidence, length);
+    List<String> reasons = VoidReasons.in(evidence);
     List<AvailabilityChecker.Standstill> all =
         AvailabilityChecker.of(
             evidence.history(), PlacementRecorder.of(evidence.samples()), evidence.outages());
@@ -88,7 +88,7 @@ public record RunSummary(
   private static Map<Integer, Duration> writePauses(RunEvidence evidence) {
     List<Operation> writes =
         evidence.history().stream()
-            .filter(operation -> operation.action().isWrite() && operation.isOk())
+            .filter(Operation::isAcknowledgedWrite)
             .sorted(Comparator.comparingLong(Operation::endNanos))
             .toList();
     Map<Integer, Long> last = new HashMap<>();

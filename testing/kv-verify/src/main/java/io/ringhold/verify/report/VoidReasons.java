@@ -5,7 +5,6 @@ import io.ringhold.verify.check.RunningMaximum;
 import io.ringhold.verify.history.Operation;
 import io.ringhold.verify.nemesis.FaultLog;
 import io.ringhold.verify.nemesis.Nemesis;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
@@ -13,25 +12,15 @@ import java.util.stream.IntStream;
 
 /// Lists why a run is inconclusive (VOID), such as too few operations or a fault that never ran.
 final class VoidReasons {
-  /// A run with fewer operations per second and client is inconclusive. The limit is low, as a slow
-  /// cluster is not wrong: one that shares two processors with Kubernetes reaches about three.
-  private static final int OPERATIONS_PER_SECOND_MIN = 1;
-
-  /// The share of a run that is left, at least, when the time with all nodes down is subtracted.
-  private static final double COUNTED_SHARE_MIN = 0.25;
-
   private VoidReasons() {}
 
-  static List<String> in(RunEvidence evidence, Duration length) {
+  static List<String> in(RunEvidence evidence) {
     List<String> missing = new ArrayList<>(evidence.voidReasons());
-    double secondsInAll = length.toNanos() / 1e9;
-    double secondsUp = secondsInAll - nanosWithAllNodesDown(evidence) / 1e9;
-    double seconds = Math.max(secondsUp, COUNTED_SHARE_MIN * secondsInAll);
-    double perSecond = evidence.history().size() / Math.max(1e-3, seconds) / evidence.clients();
-    if (perSecond < OPERATIONS_PER_SECOND_MIN) {
+    double perSecond = OperationRate.of(evidence.history(), evidence.faults(), evidence.clients());
+    if (perSecond < OperationRate.MIN) {
       missing.add(
           "%.2f operations per second and client, and fewer than %d show little"
-              .formatted(perSecond, OPERATIONS_PER_SECOND_MIN));
+              .formatted(perSecond, OperationRate.MIN));
     }
     ReplicaComparison replicas = evidence.replicas();
     int shards = replicas == null ? 0 : replicas.replicas().size();
@@ -44,16 +33,6 @@ final class VoidReasons {
       missing.add("not decided: whether the operations on " + key + " are linearizable");
     }
     return missing;
-  }
-
-  /// Returns for how long crashes kept all nodes down. Clients can only wait then, and on a slow
-  /// machine one such restart takes most of a short run.
-  private static long nanosWithAllNodesDown(RunEvidence evidence) {
-    long end = evidence.endNanos();
-    return evidence.faults().stream()
-        .filter(FaultLog.Event::crashesAllNodes)
-        .mapToLong(fault -> Math.max(0, Math.min(fault.endNanos(), end) - fault.beginNanos()))
-        .sum();
   }
 
   private static List<String> faults(RunEvidence evidence) {
@@ -69,6 +48,9 @@ final class VoidReasons {
             "the fault '%s %s' did not take place, and the run was long enough for it"
                 .formatted(fault.kind(), fault.fault()));
       }
+    }
+    if (took(evidence, _ -> true) && !hasWriteBeforeAFault(evidence)) {
+      missing.add("no write was acknowledged before the last fault began, so none could be lost");
     }
     var latestEnds = new RunningMaximum<Long>(Long::longValue);
     for (Operation operation : evidence.history()) {
@@ -87,6 +69,16 @@ final class VoidReasons {
       }
     }
     return missing;
+  }
+
+  private static boolean hasWriteBeforeAFault(RunEvidence evidence) {
+    long firstWriteNanos =
+        evidence.history().stream()
+            .filter(Operation::isAcknowledgedWrite)
+            .mapToLong(Operation::endNanos)
+            .min()
+            .orElse(Operation.NEVER);
+    return took(evidence, fault -> fault.beginNanos() > firstWriteNanos);
   }
 
   static boolean took(RunEvidence evidence, Nemesis.Intended intended) {

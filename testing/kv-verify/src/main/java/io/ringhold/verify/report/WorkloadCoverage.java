@@ -18,7 +18,7 @@ import java.util.stream.IntStream;
 ///
 /// The least numbers are what the smallest run that is worth it leaves: 32 clients, each with one
 /// operation a second, for half a minute, of which faults take half. These are 480.
-final class WorkloadCoverage {
+public final class WorkloadCoverage {
   /// The workloads (key prefixes) that need enough successes in every run. Others do only if used.
   private static final List<String> WORKLOADS =
       List.of("register", "set", "counter", "bank", "retry");
@@ -47,7 +47,7 @@ final class WorkloadCoverage {
   }
 
   /// Returns a sentence each for the workloads, operation kinds and shards with too few successes.
-  static List<String> missing(List<Operation> history, int shards) {
+  public static List<String> missing(List<Operation> history, int shards) {
     var work = new WorkloadCoverage();
     history.forEach(work::noteWritten);
     history.forEach(work::count);

@@ -8,6 +8,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// Signals that the user wants a run to end now and be checked as far as it has come. Thread-safe.
@@ -43,18 +44,25 @@ final class EarlyStop {
     }
   }
 
+  /// Sleeps until `condition` is false, `limit` has passed, or a stop is requested.
+  void sleepWhile(BooleanSupplier condition, Duration limit) throws InterruptedException {
+    long endNanos = System.nanoTime() + limit.toNanos();
+    while (condition.getAsBoolean()) {
+      if (!sleep(POLL_INTERVAL) || System.nanoTime() - endNanos >= 0) {
+        return;
+      }
+    }
+  }
+
   /// Waits until `planned` has passed, a stop is requested, or the file `until` exists. After a
   /// stop, or if a given file never appeared, it returns why the run is inconclusive; else empty.
   Optional<String> awaitEnd(Duration planned, @Nullable Path until) throws InterruptedException {
-    for (Duration left = planned; left.isPositive(); left = left.minus(POLL_INTERVAL)) {
-      if (!sleep(POLL_INTERVAL)) {
-        return Optional.of(reason(planned));
-      }
-      if (until != null && Files.exists(until)) {
-        return Optional.empty();
-      }
+    sleepWhile(() -> until == null || !Files.exists(until), planned);
+    if (isAsked()) {
+      return Optional.of(reason(planned));
     }
     return Optional.ofNullable(until)
+        .filter(file -> !Files.exists(file))
         .map(file ->
             "the run reached its time limit of %d s, and the --until file %s does not exist; raise --minutes"
                 .formatted(planned.toSeconds(), file));

@@ -25,8 +25,10 @@ import io.ringhold.verify.nemesis.PlacementRecorder.StateSample;
 import io.ringhold.verify.nemesis.ProcessEvent;
 import io.ringhold.verify.nemesis.ProcessStallRecorder;
 import io.ringhold.verify.nemesis.StallSampler;
+import io.ringhold.verify.report.OperationRate;
 import io.ringhold.verify.report.RunEvidence;
 import io.ringhold.verify.report.RunSummary;
+import io.ringhold.verify.report.WorkloadCoverage;
 import io.ringhold.verify.txn.TxnFindings;
 import io.ringhold.verify.txn.TxnWorkloadRunner;
 import io.ringhold.verify.workload.WorkloadRunner;
@@ -36,6 +38,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -49,7 +52,7 @@ import org.jspecify.annotations.Nullable;
 final class StrongRun {
   private static final Duration CALM = Duration.ofSeconds(3);
 
-  /// A run ends with a phase of load without faults, which takes 1/12 of its planned length.
+  /// After its faults, a run has a phase of load alone for at least 1/12 of its planned length.
   private static final int FINAL_PHASE_DIVISOR = 12;
 
   /// From this length on, a run with transactions on a cluster of its own is inconclusive unless a
@@ -211,7 +214,6 @@ final class StrongRun {
   /// Runs the test on an existing cluster. It creates a temporary keyspace, because the checkers
   /// need a history with all writes to each key.
   private RunSummary visit(KvClientOptions cluster) throws IOException, InterruptedException {
-
     String keyspace =
         "verify-%d-%d".formatted(plan.seed, Instant.now().truncatedTo(SECONDS).getEpochSecond());
     try (var writer = HistoryWriter.create(plan.out.resolve("history.jsonl"));
@@ -284,7 +286,11 @@ final class StrongRun {
       stop.whenAsked(nemesis::beginShutdown);
       load.start();
       Duration finalPhase = plan.length.dividedBy(FINAL_PHASE_DIVISOR);
-      if (stop.sleep(CALM)) {
+      stop.sleep(CALM);
+      // A fault can only lose a write that was acknowledged before it.
+      stop.sleepWhile(
+          () -> history.stream().noneMatch(Operation::isAcknowledgedWrite), loadOvertimeMax());
+      if (!stop.isAsked()) {
         watcher.phase("letting things go wrong");
         nemesis.start();
         stop.sleep(plan.length.minus(CALM).minus(finalPhase));
@@ -292,7 +298,9 @@ final class StrongRun {
       }
       watcher.phase("healing everything");
       nemesis.stop();
-      if (!stop.sleep(finalPhase)) {
+      stop.sleep(finalPhase);
+      awaitEnoughOperations(faults);
+      if (stop.isAsked()) {
         voidReasons.add(EarlyStop.reason(plan.length));
       }
       end(load, transactions);
@@ -309,11 +317,30 @@ final class StrongRun {
     if (nemesis.lacksAKind() && !stop.isAsked()) {
       watcher.phase("overtime for the kinds of faults that have not taken place");
       nemesis.beginOvertime();
-      long secondsLeft = plan.length.toSeconds();
-      while (secondsLeft > 0 && nemesis.lacksAKind() && stop.sleep(Duration.ofSeconds(1))) {
-        secondsLeft--;
-      }
+      stop.sleepWhile(nemesis::lacksAKind, plan.length);
     }
+  }
+
+  /// Extends the load until the run has enough operations for a verdict, for at most
+  /// [#loadOvertimeMax]. A restart of all nodes can take most of a short run.
+  private void awaitEnoughOperations(FaultLog faults) throws InterruptedException {
+    if (!stop.isAsked() && lacksOperations(faults)) {
+      watcher.phase("overtime without faults, because the run has too few operations");
+      stop.sleepWhile(() -> lacksOperations(faults), loadOvertimeMax());
+    }
+  }
+
+  /// Returns the longest wait for missing operations: a minute, or the run's length if that is
+  /// less.
+  private Duration loadOvertimeMax() {
+    return Collections.min(List.of(plan.length, Duration.ofMinutes(1)));
+  }
+
+  private boolean lacksOperations(FaultLog faults) {
+    List<Operation> soFar = List.copyOf(history);
+    // The rate needs a margin, because the final scans add time but hardly any operations.
+    return OperationRate.of(soFar, faults.events(), plan.clients) < 2 * OperationRate.MIN
+        || !WorkloadCoverage.missing(soFar, plan.shards).isEmpty();
   }
 
   /// Checks the history and returns the run's summary. `shards` is the number before any splits.

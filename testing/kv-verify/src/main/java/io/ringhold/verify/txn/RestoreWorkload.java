@@ -34,6 +34,10 @@ final class RestoreWorkload implements AutoCloseable {
   private static final Duration CATCH_UP_TIME_MAX = Duration.ofMinutes(1);
   private static final int TRIES_PER_RESTORE = 5;
 
+  /// Servers that have just started can miss a deadline, and a short run has no time for a retry
+  /// once its faults have begun.
+  private static final int TRIES_OF_FIRST_BACKUP = 3;
+
   /// The text by which a restore error is recognized as a gap in the archived log, not as damage.
   private static final String GAP = "ends earlier or has a gap";
 
@@ -59,11 +63,15 @@ final class RestoreWorkload implements AutoCloseable {
         new Repository(Bucket.at(directory.resolve("repository").toString(), Map.of()), KEY);
   }
 
-  /// Starts shipping the log, and returns after one attempt at a full backup. A background thread
-  /// makes another backup after each failed one, and after each gap in the shipped log.
+  /// Starts shipping the log, and returns after a full backup, or after a few failed attempts. A
+  /// background thread makes another backup if they all failed, and after each gap in the log.
   void start() throws InterruptedException {
     threads.add(Thread.ofVirtual().name("log").start(() -> repeat(this::ship)));
-    if (!succeeds(this::backUp)) {
+    boolean hasBackup = false;
+    for (int tries = 0; !hasBackup && tries < TRIES_OF_FIRST_BACKUP; tries++) {
+      hasBackup = succeeds(this::backUp);
+    }
+    if (!hasBackup) {
       gaps.release();
     }
     threads.add(Thread.ofVirtual().name("backup").start(() -> repeat(this::backUpAfterGap)));

@@ -112,6 +112,14 @@ class VoidReasonsTest {
   }
 
   @Test
+  void aRunWhoseWritesAllCameAfterItsFaultsIsVoid() {
+    run.faults = List.of(fault("kill", "all", 0, 700));
+    assertVoid("no write was acknowledged before the last fault began, so none could be lost");
+    run.faults = List.of(fault("kill", "all", 0, 700), fault("kill", "any", 800, 900));
+    assertThat(run.summary().verdict()).isEqualTo(Verdict.OK);
+  }
+
+  @Test
   void aComparisonWithoutShardsIsNone() {
     run.replicas = new ReplicaComparison(3, List.of(), 9_999, List.of());
     assertVoid("no replicas were compared, since the cluster named no shard");

@@ -24,6 +24,19 @@ class EarlyStopTest {
   }
 
   @Test
+  void aConditionalSleepEndsWithItsConditionItsLimitOrAStop() throws Exception {
+    var stop = new EarlyStop();
+    var polls = new AtomicInteger();
+    stop.sleepWhile(() -> polls.incrementAndGet() < 2, Duration.ofDays(1));
+    assertThat(polls.getAndSet(0)).isEqualTo(2);
+    stop.sleepWhile(() -> polls.incrementAndGet() > 0, Duration.ofMillis(1));
+    assertThat(polls.getAndSet(0)).isEqualTo(1);
+    var _ = stop.ask(0);
+    stop.sleepWhile(() -> polls.incrementAndGet() > 0, Duration.ofDays(1));
+    assertThat(polls).hasValue(1);
+  }
+
+  @Test
   void aLoadEndsWhenItsFileExistsAndShowsNothingIfItEndsBefore(@TempDir Path directory)
       throws Exception {
     Path done = directory.resolve("done");
