@@ -307,10 +307,18 @@ public record AdminCommands(ClusterState state, long nowMs) {
         : state.node(with).filter(m -> m.state() == Member.State.ACTIVE).orElse(null);
   }
 
+  /// Removes the disk `lost`, and cancels its moves. A move to it in SWAPPING cannot be cancelled
+  /// yet. It gets a new fence, so that the shard will refuse its earlier orders.
   private ClusterState freed(Member lost, Member next) {
-    return cancelled(
-        state.with(lost.in(Member.State.REMOVED)).with(next.in(Member.State.ACTIVE)),
-        move -> move.touches(lost.storeId()));
+    MoveQueue moves = state.moves();
+    for (Move move : moves.open()) {
+      if (move.phase() == Move.Phase.SWAPPING && lost.storeId().equals(move.to())) {
+        moves = moves.with(move.fencedBy(state.epoch() + 1));
+      }
+    }
+    ClusterState without =
+        state.with(lost.in(Member.State.REMOVED)).with(next.in(Member.State.ACTIVE));
+    return cancelled(without.withMoves(moves), move -> move.touches(lost.storeId()));
   }
 
   /// Adds moves to the disk `next` to the document `freed`: one for each shard that `lost` holds or

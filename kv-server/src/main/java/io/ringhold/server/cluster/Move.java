@@ -6,8 +6,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param from the source disk; null if a replica is only added
 /// @param to the target disk; null if a replica is only removed
-/// @param fence the epoch in which the swap of voters began, or 0 before that. Requests from older
-///   epochs may no longer change the shard's group
+/// @param fence the epoch in which the swap of voters began or was last changed, or 0 before that.
+///   Requests from older epochs may no longer change the shard's group
 public record Move(
     long id,
     int shard,
@@ -62,6 +62,11 @@ public record Move(
 
   Move because(String next) {
     return new Move(id, shard, from, to, phase, fence, next, plannedAtMs, endedAtMs);
+  }
+
+  /// Returns this move with another move's source, and with its reason, which is about the source.
+  Move withSourceOf(Move other) {
+    return new Move(id, shard, other.from, to, phase, fence, other.reason, plannedAtMs, endedAtMs);
   }
 
   Move fencedBy(long epoch) {

@@ -38,6 +38,13 @@ public record MoveQueue(
     return new MoveQueue(next, ended, paused, atOnce, bytesPerSecond);
   }
 
+  /// Returns the queue with two open moves updated, and put before all others.
+  MoveQueue withFirst(Move first, Move second) {
+    Stream<Move> others =
+        open.stream().filter(move -> move.id() != first.id() && move.id() != second.id());
+    return withOpen(Stream.concat(Stream.of(first, second), others).toList());
+  }
+
   MoveQueue withPaused(boolean now) {
     return new MoveQueue(open, ended, now, atOnce, bytesPerSecond);
   }

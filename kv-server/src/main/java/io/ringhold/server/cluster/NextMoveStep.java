@@ -51,12 +51,15 @@ public sealed interface NextMoveStep {
     /// @param changing whether a change of the voters is under way
     /// @param inReach the followers that answer their leader and are not far behind
     /// @param bytes the size of one replica; empty while the shard has keys that a split gave away
+    /// @param fence no request of a lower epoch can still change the voters. It is 0 while a
+    ///   replica joins, and empty from an older build
     record Led(
         String leader,
         List<String> voters,
         boolean changing,
         List<String> inReach,
-        OptionalLong bytes)
+        OptionalLong bytes,
+        OptionalLong fence)
         implements Group {
       public boolean isWhole() {
         return voters.stream().allMatch(this::isCurrent);
@@ -188,6 +191,22 @@ public sealed interface NextMoveStep {
     return new Write(over(state, move.ended(Phase.CANCELLED, nowMs), nowMs));
   }
 
+  /// Cancels a move whose target was replaced. The move that was to take the replica from there to
+  /// the new disk takes it from this move's source instead, or the shard could stay one replica
+  /// short.
+  private static NextMoveStep withoutLostTarget(ClusterState state, Move move, long nowMs) {
+    MoveQueue moves =
+        state
+            .moves()
+            .of(move.shard())
+            .filter(next -> next.to() != null && Objects.equals(next.from(), move.to()))
+            .findFirst()
+            .map(next -> state.moves().with(next.withSourceOf(move)))
+            .orElse(state.moves());
+    ClusterState next = over(state.withMoves(moves), move.ended(Phase.CANCELLED, nowMs), nowMs);
+    return new Write(next.asOneChangeOf(state));
+  }
+
   private static Move fenced(ClusterState state, Move move) {
     return move.fencedBy(state.epoch() + 1);
   }
@@ -217,7 +236,7 @@ public sealed interface NextMoveStep {
       case Group.Unknown(var why) -> new Wait(why);
       case Group.Led led when led.changing() -> new Wait("the voters are being changed");
       case Group.Led led when isGone(state, move.to()) && !led.voters().contains(move.to()) ->
-          calledOff(state, move, nowMs);
+          onceFenced(move, led, withoutLostTarget(state, move, nowMs));
       // While a leader waits for a new replica, it cannot hand the shard over.
       case Group.Led led when isTo(silent, move) && !led.voters().contains(move.to()) ->
           new Wait("node %s does not answer".formatted(name(state, move.to())));
@@ -231,7 +250,7 @@ public sealed interface NextMoveStep {
         List<String> goal =
             goal(state, RebalancePlanner.after(state.storesOf(move.shard()), move), led);
         yield Set.copyOf(led.voters()).equals(Set.copyOf(goal))
-            ? new Write(swapped(state, move))
+            ? onceFenced(move, led, new Write(swapped(state, move)))
             : swap(state, move, led, goal);
       }
     };
@@ -246,6 +265,15 @@ public sealed interface NextMoveStep {
     return goal.contains(led.leader())
         ? order(state, move, led, withoutOne(goal, led))
         : pass(move.shard(), led, goal);
+  }
+
+  /// Returns `end`, the step that leaves SWAPPING, once the shard has the move's fence. Until then
+  /// it returns an order that only raises the shard's fence. After `end` a disk deletes its
+  /// replica, so the shard must refuse every older order that would make that disk a voter.
+  private static NextMoveStep onceFenced(Move move, Group.Led led, NextMoveStep end) {
+    return led.fence().orElse(move.fence()) < move.fence()
+        ? new Swap(move.shard(), move.fence(), led.leader(), led.voters(), led.voters())
+        : end;
   }
 
   /// Returns the wanted voters: `stores` without removed disks that are no longer voters.
@@ -271,7 +299,35 @@ public sealed interface NextMoveStep {
     }
     return yields(state, move)
         ? record(state, move.in(Phase.PLANNED))
-        : removeLaggingFirst(state, move, led).orElse(order);
+        : removeLaggingFirst(state, move, led)
+            .or(() -> exchangeSources(state, move, led))
+            .orElse(order);
+  }
+
+  /// Resolves a deadlock: the target of `move` votes, but its source must keep its vote while
+  /// another voter lags, and the move that takes the lagging voter away waits for `move`. Returns a
+  /// step in which the two moves exchange their sources, or empty. They go to the front of the
+  /// queue, because the other moves were planned on their joint result, which is the same.
+  private static Optional<NextMoveStep> exchangeSources(
+      ClusterState state, Move move, Group.Led led) {
+    if (move.from() == null
+        || move.to() == null
+        || !led.voters().contains(move.to())
+        || led.lags(move.to())
+        || led.lags(move.from())) {
+      return Optional.empty();
+    }
+    return state
+        .moves()
+        .of(move.shard())
+        .filter(other -> other.from() != null && state.isPlaced(move.shard(), other.from()))
+        .filter(other -> led.lags(other.from()))
+        .findFirst()
+        .map(other ->
+            state
+                .moves()
+                .withFirst(fenced(state, move.withSourceOf(other)), other.withSourceOf(move)))
+        .map(moves -> new Write(state.withMoves(moves)));
   }
 
   /// Resolves a deadlock: `move` cannot remove its replica while another voter lags, and the move

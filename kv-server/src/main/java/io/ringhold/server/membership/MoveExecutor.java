@@ -108,7 +108,11 @@ record MoveExecutor(
         voters.passLeadership(state, pass);
       }
       case NextMoveStep.Swap swap -> {
-        waits.note(nameOf(move), "the new replica catches up and takes the old one's vote");
+        waits.note(
+            nameOf(move),
+            swap.after().equals(swap.before())
+                ? "the shard's leader records the move's epoch, or still waits for a joining replica"
+                : "the new replica catches up and takes the old one's vote");
         voters.swapAsync(state, swap, problem -> waits.note(nameOf(move), problem));
       }
     }

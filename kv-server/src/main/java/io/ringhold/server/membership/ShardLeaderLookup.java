@@ -49,13 +49,14 @@ public final class ShardLeaderLookup {
   static Group reportedBy(Member at, GroupReport report) {
     return switch (report) {
       case GroupReport.Unconfirmed(var reason) -> new Group.Unknown(reason);
-      case GroupReport.Confirmed(var voters, var changing, var inReach, var bytes) ->
+      case GroupReport.Confirmed(var voters, var changing, var inReach, var bytes, var fence) ->
           new Group.Led(
               at.storeId(),
               voters.stream().map(ShardGroup::storeIdOf).toList(),
               changing,
               inReach.stream().map(ShardGroup::storeIdOf).toList(),
-              bytes);
+              bytes,
+              fence);
     };
   }
 }

@@ -28,8 +28,10 @@ final class FakeCluster {
   /// @param nodesLookAgain a disk that deletes a replica, or calls one open, asks its newest
   ///   document
   /// @param nodesKeepUp a disk calls no replica open to a mover of whose document it has not heard
-  record Protection(boolean fences, boolean nodesLookAgain, boolean nodesKeepUp) {
-    static final Protection ALL = new Protection(true, true, true);
+  /// @param reportsFence a leader reports its shard's fence, so that a move can wait for it
+  record Protection(
+      boolean fences, boolean nodesLookAgain, boolean nodesKeepUp, boolean reportsFence) {
+    static final Protection ALL = new Protection(true, true, true, true);
   }
 
   private static final class Voters {
@@ -72,6 +74,10 @@ final class FakeCluster {
 
   Set<String> voters(int shard) {
     return group(shard).stores;
+  }
+
+  long fence(int shard) {
+    return group(shard).fence;
   }
 
   Set<Integer> copiesOf(String store) {
@@ -139,7 +145,7 @@ final class FakeCluster {
     if (step instanceof NextMoveStep.Swap swap) {
       assertThat(Sets.symmetricDifference(Set.copyOf(swap.before()), Set.copyOf(swap.after())))
           .as("voters that come or go in %s", swap)
-          .hasSize(1);
+          .hasSizeLessThanOrEqualTo(1);
     }
     switch (step) {
       case NextMoveStep.Wait _ -> {}
@@ -166,7 +172,8 @@ final class FakeCluster {
                 .filter(store -> isUp(store) && !store.equals(group.leader))
                 .filter(store -> !group.behind.contains(store))
                 .toList(),
-            OptionalLong.empty());
+            OptionalLong.empty(),
+            protection.reportsFence() ? OptionalLong.of(group.fence) : OptionalLong.empty());
   }
 
   private Replica observe(ClusterState read, String store, int shard) {

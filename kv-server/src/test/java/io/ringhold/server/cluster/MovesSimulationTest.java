@@ -62,14 +62,21 @@ class MovesSimulationTest {
     assertThat(new Run(5109889796043L, FakeCluster.Protection.ALL).toItsEnd()).isPositive();
   }
 
+  /// In this history a shard with two replicas loses one disk while the other replica moves.
+  @Test
+  void aLostDiskIsReplacedWhileAnotherReplicaMoves() {
+    assertThat(new Run(12332554025226L, FakeCluster.Protection.ALL).toItsEnd()).isPositive();
+  }
+
   @Test
   void withoutFencesALateOrderIsCaught() {
-    assertCaught(new FakeCluster.Protection(false, true, true), "the placement is what votes", 0);
+    assertCaught(
+        new FakeCluster.Protection(false, true, true, true), "the placement is what votes", 0);
   }
 
   @Test
   void aNodeThatDoesNotLookAgainBeforeItDeletesIsCaught() {
-    assertCaught(new FakeCluster.Protection(true, false, true), "voters without data", 65);
+    assertCaught(new FakeCluster.Protection(true, false, true, true), "voters without data", 65);
   }
 
   /// @param firstSeed one that shows the fault saves time; a change of the rules may need later
@@ -97,6 +104,11 @@ class MovesSimulationTest {
     private final List<ClusterState> history = new ArrayList<>();
     private final Set<Long> ended = new HashSet<>();
     private final Map<Integer, Set<String>> votersBefore = new HashMap<>();
+
+    /// Ended moves, until their shard has a newer fence and the voters of its placement. The
+    /// document cannot tell, because it keeps only the last moves that have ended.
+    private final List<Move> inDoubt = new ArrayList<>();
+
     private final boolean fromOneNode;
     private final boolean changesReplication;
     private int replicationChanges;
@@ -339,6 +351,7 @@ class MovesSimulationTest {
           .forEach(id -> {
             assertThat(ended.add(id)).as(at + ": ended twice: " + id).isTrue();
             assertThat(now.moves().ended()).as(at).anyMatch(move -> move.id() == id);
+            now.moves().ended().stream().filter(move -> move.id() == id).forEach(inDoubt::add);
           });
     }
 
@@ -363,8 +376,11 @@ class MovesSimulationTest {
                   .map(Member::name))
           .as(at + ": distinct nodes")
           .doesNotHaveDuplicates();
+      if (voters.equals(Set.copyOf(now.storesOf(shard)))) {
+        inDoubt.removeIf(move -> move.shard() == shard && move.fence() < cluster.fence(shard));
+      }
       if (now.moves().open().stream().noneMatch(move -> mayBeSwapped(move, shard))
-          && now.moves().ended().stream().noneMatch(move -> mayBeSwapped(move, shard))) {
+          && inDoubt.stream().noneMatch(move -> mayBeSwapped(move, shard))) {
         assertThat(voters)
             .as(at + ": the placement is what votes")
             .isEqualTo(new HashSet<>(now.storesOf(shard)));

@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -51,6 +52,8 @@ class NextMoveStepTest {
     private static final Pattern LEADS =
         Pattern.compile("(\\w+) leads ([\\w ]+)(?:, ([\\w ]+) answer)?(, changing)?");
 
+    private static final Pattern FENCE = Pattern.compile("fence (\\d+)");
+
     final List<String> lines = new ArrayList<>();
     private ClusterState state = States.of(0, List.of(), List.of());
     private Set<String> silent = Set.of();
@@ -67,6 +70,14 @@ class NextMoveStepTest {
         case "shard" -> state = state.withStoresOf(0, disks(rest));
         case "drain" -> state = state.with(States.member(rest, "").in(Member.State.DRAINING));
         case "remove" -> state = state.with(States.member(rest, "").in(Member.State.REMOVED));
+        case "replace" -> {
+          String[] nodes = rest.split(" with ", 2);
+          var facts = new AdminCommands.Facts(List.of(), Map.of(), Map.of(), List.of());
+          state =
+              ((ClusterDecision.Accepted)
+                      AdminCommands.on(state, NOW).replace(nodes[0], nodes[1], facts))
+                  .next();
+        }
         case "move" -> state = state.withPlanned(List.of(move(rest)));
         case "rebuild" ->
             state =
@@ -153,7 +164,8 @@ class NextMoveStepTest {
               disks(leads.group(2)),
               leads.group(4) != null,
               leads.group(3) == null ? List.of() : disks(leads.group(3)),
-              OptionalLong.empty())
+              OptionalLong.empty(),
+              FENCE.matcher(seen).results().mapToLong(is -> Long.parseLong(is.group(1))).findAny())
           : new Group.Unknown("nobody says who leads");
     }
 
@@ -177,8 +189,16 @@ class NextMoveStepTest {
           .ignoringFields("epoch", "placement", "metaVoters", "moves.open", "moves.ended", "nextId")
           .isEqualTo(state);
       assertThat(moves(next).toList())
-          .usingRecursiveFieldByFieldElementComparatorIgnoringFields("phase", "fence", "endedAtMs")
+          .usingRecursiveFieldByFieldElementComparatorIgnoringFields(
+              "from", "reason", "phase", "fence", "endedAtMs")
           .containsAll(moves(state).toList());
+      // A source may pass from one move to another. Only a disk that was replaced may be dropped.
+      assertThat(moves(next).toList())
+          .usingRecursiveFieldByFieldElementComparatorOnFields("shard", "from", "reason")
+          .containsAll(
+              moves(state)
+                  .filter(move -> move.from() == null || state.member(move.from()).isPresent())
+                  .toList());
       List<String> news = new ArrayList<>(facts(next));
       news.removeAll(facts(state));
       state = next;

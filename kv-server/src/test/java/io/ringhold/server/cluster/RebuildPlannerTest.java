@@ -22,7 +22,14 @@ class RebuildPlannerTest {
   })
   void aReplicaCanBeSparedOnlyIfItLagsAndAMajorityIsCurrent(
       String voters, String inReach, boolean changing, boolean canSpare) {
-    var group = new Group.Led("a", disks(voters), changing, disks(inReach), OptionalLong.empty());
+    var group =
+        new Group.Led(
+            "a",
+            disks(voters),
+            changing,
+            disks(inReach),
+            OptionalLong.empty(),
+            OptionalLong.empty());
     assertThat(RebuildPlanner.canSpare("c", group)).isEqualTo(canSpare);
   }
 

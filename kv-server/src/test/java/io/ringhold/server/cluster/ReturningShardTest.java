@@ -22,7 +22,8 @@ class ReturningShardTest {
 
   @Test
   void aNodeBehindTheMoverThatCallsItsReplicaOpenIsCaught() {
-    assertThat(cHasItsReplicaOnceItVotes(new FakeCluster.Protection(true, true, false))).isFalse();
+    assertThat(cHasItsReplicaOnceItVotes(new FakeCluster.Protection(true, true, false, true)))
+        .isFalse();
   }
 
   private static boolean cHasItsReplicaOnceItVotes(FakeCluster.Protection protection) {

@@ -100,7 +100,12 @@ class SplitRulesTest {
         ((ClusterDecision.Accepted) AdminCommands.on(cluster(5, 1), 0).split(0)).next();
     var led =
         new NextMoveStep.Group.Led(
-            States.disk("n0"), begun.storesOf(0), false, begun.storesOf(0), OptionalLong.empty());
+            States.disk("n0"),
+            begun.storesOf(0),
+            false,
+            begun.storesOf(0),
+            OptionalLong.empty(),
+            OptionalLong.empty());
     Split split = Objects.requireNonNull(begun.split());
     assertThat(split.obstacle(begun, led)).isEmpty();
     Move planned =
@@ -259,6 +264,7 @@ class SplitRulesTest {
         voters,
         false,
         voters.subList(firstInReach, voters.size()),
+        OptionalLong.empty(),
         OptionalLong.empty());
   }
 }

@@ -32,7 +32,12 @@ class CatchUpTimeoutsTest {
     return laggards.judge(
         new Move(move, 0, "c", "d", Move.Phase.SWAPPING, 1, "", 0, 0),
         new Group.Led(
-            "a", List.of("a", "b", "c", "d"), false, List.of(current), OptionalLong.empty()),
+            "a",
+            List.of("a", "b", "c", "d"),
+            false,
+            List.of(current),
+            OptionalLong.empty(),
+            OptionalLong.empty()),
         nowNanos);
   }
 }

@@ -223,7 +223,8 @@ class LargeClusterTest {
               .limit(lacksAVoter.contains(shard) ? 2 : 3)
               .map(store -> RaftIds.peerId(STATE, store))
               .toList();
-      return new GroupReport.Confirmed(voters, false, voters, OptionalLong.of(1));
+      return new GroupReport.Confirmed(
+          voters, false, voters, OptionalLong.of(1), OptionalLong.empty());
     }
 
     @Override

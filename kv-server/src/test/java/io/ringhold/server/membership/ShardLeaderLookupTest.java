@@ -22,7 +22,8 @@ class ShardLeaderLookupTest {
     asked.group =
         at ->
             at.name().equals("c")
-                ? new GroupReport.Confirmed(List.of(), false, List.of(), OptionalLong.empty())
+                ? new GroupReport.Confirmed(
+                    List.of(), false, List.of(), OptionalLong.empty(), OptionalLong.empty())
                 : silence.join();
     assertThat(ShardLeaderLookup.of(States.of(3, nodes, List.of(nodes)), 0, asked))
         .isInstanceOf(NextMoveStep.Group.Led.class);

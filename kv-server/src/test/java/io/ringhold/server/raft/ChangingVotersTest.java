@@ -3,9 +3,11 @@ package io.ringhold.server.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.ringhold.server.raft.group.GroupReport;
 import io.ringhold.server.raft.group.RaftMemberView;
 import io.ringhold.server.raft.group.RaftVoters;
 import io.ringhold.server.raft.leadership.LeadershipTransfer;
+import io.ringhold.server.raft.replica.Replica;
 import io.ringhold.server.shard.Outcome;
 import io.ringhold.server.shard.QueryResult;
 import io.ringhold.server.shard.ReadLevel;
@@ -15,6 +17,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.Callable;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -250,6 +253,64 @@ class ChangingVotersTest {
       assertThat(leader.admin().changeVoters(TestCluster.SHARD, 1, seat.voters(), goal, deadline))
           .isNull();
       assertThat(seat.voters()).hasSize(3);
+    }
+  }
+
+  @Test
+  void anOrderThatChangesNoVoterRaisesTheReportedFence() throws Exception {
+    try (TestCluster cluster = new TestCluster(root, TestCluster.Weakness.none())) {
+      Voters voters = threeAndACopy(cluster);
+      List<String> before = cluster.replica(voters.leader()).view().voters();
+      var same =
+          Stream.of(voters.leader(), voters.staying(), voters.leaving())
+              .map(node -> cluster.member("", node))
+              .toList();
+      var withNew = Stream.concat(same.stream(), Stream.of(cluster.member("", NEW))).toList();
+      ShardAdmin leader = cluster.raft(voters.leader()).admin();
+      Deadline deadline = Deadline.in(TestCluster.TIMEOUT);
+
+      assertThat(leader.changeVoters(TestCluster.SHARD, 7, before, same, deadline)).isNull();
+
+      var report = (GroupReport.Confirmed) leader.group(TestCluster.SHARD, deadline);
+      assertThat(report.fence()).hasValue(7);
+      assertThat(report.voters()).hasSameElementsAs(before);
+      assertThat(leader.changeVoters(TestCluster.SHARD, 6, before, withNew, deadline))
+          .contains("fenced by epoch 7");
+    }
+  }
+
+  @Test
+  void noFenceIsReportedWhileAReplicaCatchesUpToVote() throws Exception {
+    try (TestCluster cluster = new TestCluster(root, TestCluster.Weakness.none())) {
+      Voters voters = threeAndACopy(cluster);
+      var withNew =
+          Stream.of(voters.leader(), voters.staying(), voters.leaving(), NEW)
+              .map(node -> cluster.member("", node))
+              .toList();
+      cluster.stop(NEW);
+      Replica replica = cluster.replica(voters.leader());
+      ShardAdmin leader = cluster.raft(voters.leader()).admin();
+      Callable<Boolean> reportsNoFence =
+          () ->
+              leader.group(TestCluster.SHARD, Deadline.in(TestCluster.TIMEOUT))
+                      instanceof GroupReport.Confirmed report
+                  && report.fence().orElseThrow() == 0;
+
+      // The call gives up early, but Ratis goes on waiting for the new replica.
+      await()
+          .atMost(TestCluster.TIMEOUT)
+          .until(() -> {
+            var _ =
+                leader.changeVoters(
+                    TestCluster.SHARD,
+                    7,
+                    replica.view().voters(),
+                    withNew,
+                    Deadline.in(Duration.ofMillis(200)));
+            return replica.machine().fence() == 7 && reportsNoFence.call();
+          });
+
+      await().atMost(TestCluster.TIMEOUT).until(() -> !reportsNoFence.call());
     }
   }
 

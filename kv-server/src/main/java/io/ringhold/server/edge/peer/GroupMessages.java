@@ -19,9 +19,10 @@ final class GroupMessages {
     var response = DescribeGroupResponse.newBuilder();
     switch (report) {
       case GroupReport.Unconfirmed(var why) -> response.setUnconfirmed(why);
-      case GroupReport.Confirmed(var voters, var changing, var inReach, var bytes) -> {
+      case GroupReport.Confirmed(var voters, var changing, var inReach, var bytes, var fence) -> {
         response.addAllVoters(voters).setChanging(changing).addAllInReach(inReach);
         bytes.ifPresent(response::setBytes);
+        fence.ifPresent(response::setFence);
       }
     }
     return response.build();
@@ -53,7 +54,8 @@ final class GroupMessages {
             List.copyOf(response.getVotersList()),
             response.getChanging(),
             List.copyOf(response.getInReachList()),
-            response.hasBytes() ? OptionalLong.of(response.getBytes()) : OptionalLong.empty())
+            response.hasBytes() ? OptionalLong.of(response.getBytes()) : OptionalLong.empty(),
+            response.hasFence() ? OptionalLong.of(response.getFence()) : OptionalLong.empty())
         : new GroupReport.Unconfirmed(response.getUnconfirmed());
   }
 

@@ -11,6 +11,13 @@ public sealed interface GroupReport {
   /// @param changing whether a change of the voters is under way or not yet committed
   /// @param inReach followers that answer at once and have nearly caught up
   /// @param bytes see [io.ringhold.server.shard.ShardMachine#bytes]
-  record Confirmed(List<String> voters, boolean changing, List<String> inReach, OptionalLong bytes)
+  /// @param fence no request of a lower epoch can still change the voters. It is 0 while a replica
+  ///   joins, and empty from an older build
+  record Confirmed(
+      List<String> voters,
+      boolean changing,
+      List<String> inReach,
+      OptionalLong bytes,
+      OptionalLong fence)
       implements GroupReport {}
 }

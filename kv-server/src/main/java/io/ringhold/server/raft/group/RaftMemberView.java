@@ -173,9 +173,10 @@ public final class RaftMemberView implements LeadershipView {
     return logged == null ? division.getStateMachine().getLastAppliedTermIndex() : logged;
   }
 
-  /// Reports the group's voters, its caught-up followers and the shard's size, `bytes`. Call it
-  /// only when a majority has just confirmed this leader.
-  public GroupReport report(OptionalLong bytes) {
+  /// Reports the group's voters, its caught-up followers, and the shard's size and fence. Call it
+  /// only when a majority has just confirmed this leader. Read `fence` before the call, so that the
+  /// voters are not older than the fence.
+  public GroupReport report(OptionalLong bytes, long fence) {
     try {
       RaftServer.Division division = division();
       // The commit index is read first. If this node is deposed, other entries may replace an
@@ -184,18 +185,26 @@ public final class RaftMemberView implements LeadershipView {
       RaftConfiguration conf = division.getRaftConf();
       // Entries can be so large that a follower within a few of them needs a copy of the shard.
       long logStart = division.getRaftLog().getStartIndex();
+      var followers = ReplicaReport.PeerProgress.of(division.getInfo());
+      List<String> voters = RaftVoters.peerIds(conf);
+      // A replica that catches up to become a voter may do so for an order older than the fence. A
+      // node that has just stepped down lists no followers, so it cannot rule that out.
+      boolean mayAdd =
+          followers.stream().anyMatch(peer -> !voters.contains(peer.peerId()))
+              || !division.getInfo().isLeader();
       List<String> inReach =
-          ReplicaReport.PeerProgress.of(division.getInfo()).stream()
+          followers.stream()
               .filter(peer ->
                   peer.lastResponseMs() <= promptMs && committed - peer.matchIndex() <= NEAR)
               .filter(peer -> peer.matchIndex() + 1 >= logStart)
               .map(ReplicaReport.PeerProgress::peerId)
               .toList();
       return new GroupReport.Confirmed(
-          RaftVoters.peerIds(conf),
+          voters,
           RaftVoters.isJoint(conf) || conf.getLogEntryIndex() > committed,
           inReach,
-          bytes);
+          bytes,
+          OptionalLong.of(mayAdd ? 0 : fence));
     } catch (IOException e) {
       return new GroupReport.Unconfirmed(String.valueOf(e.getMessage()));
     }

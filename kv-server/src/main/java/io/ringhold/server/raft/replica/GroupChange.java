@@ -6,7 +6,6 @@ import io.ringhold.server.raft.ratis.RaftGroups;
 import io.ringhold.server.raft.ratis.RatisFailures;
 import io.ringhold.server.shard.Command;
 import io.ringhold.server.shard.Outcome;
-import io.ringhold.server.shard.Receipt;
 import io.ringhold.server.time.Deadline;
 import java.io.IOException;
 import java.util.Collection;
@@ -47,7 +46,8 @@ public record GroupChange(RaftServer server, Replica replica, boolean fences) {
         deadline,
         () ->
             switch (fence(epoch, deadline)) {
-              case Outcome.Fenced(var _, var newest) when newest > epoch -> tooOld(epoch, newest);
+              case Outcome.Fenced(var _, var newest) when fences && newest > epoch ->
+                  tooOld(epoch, newest);
               case Outcome.Fenced(var receipt, var _)
                   when fences && !replica.view().stillLeads(receipt.term()) ->
                   "another node led the shard meanwhile";
@@ -110,9 +110,7 @@ public record GroupChange(RaftServer server, Replica replica, boolean fences) {
   }
 
   private Outcome fence(long epoch, Deadline deadline) throws InterruptedException {
-    return fences
-        ? replica.write(new Command.Fence(epoch), deadline)
-        : new Outcome.Fenced(new Receipt(replica.shard(), 0, 0), epoch);
+    return replica.write(new Command.Fence(epoch), deadline);
   }
 
   private boolean votersAre(List<String> named) {

@@ -15,7 +15,8 @@ class GroupMessagesTest {
   @Test
   void aReportArrivesAsItWasSent() {
     var confirmed =
-        new GroupReport.Confirmed(List.of("a@1", "b@2"), true, List.of("b@2"), OptionalLong.of(7));
+        new GroupReport.Confirmed(
+            List.of("a@1", "b@2"), true, List.of("b@2"), OptionalLong.of(7), OptionalLong.of(8));
     var report =
         new LeaderReport.Answered(
             Map.of(
