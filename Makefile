@@ -30,7 +30,7 @@ menu:
 	@echo "make bench   ops/s, latency, CPU and failover of a 3-node cluster, beside etcd when Go or etcd is installed"
 	@echo "make bench BENCH='--only large'  restarts, rebuilds, growth and slow disks with gigabytes of data, in about three hours"
 	@echo "make bench-storage  ns and garbage of our storage engine, beside RocksDB"
-	@echo "make performance  measure the figures of docs/reference/performance.md and write them there, in about three hours"
+	@echo "make performance  measure the figures of docs/reference/performance.md and write them there, in about four hours"
 	@echo "./kv --help  the command line"
 
 run:
@@ -146,7 +146,7 @@ bench:
 bench-storage:
 	@testing/kv-bench/bench storage $(BENCH)
 
-# make performance PERFORMANCE="--results DIR"
+# make performance PERFORMANCE="--only beyond-memory --results DIR"
 performance:
 	@python3 tools/performance/measure.py $(PERFORMANCE)
 

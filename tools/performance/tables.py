@@ -55,8 +55,9 @@ class Run:
 
 
 def fill(page: str, content: Mapping[str, str]) -> str:
-    """Replaces what stands between each `<!-- measured: NAME -->` and the next `<!-- end -->`."""
-    return re.sub(r"(<!-- measured: ([\w-]+) -->).*?(<!-- end -->)", lambda at: f"{at[1]}\n{content[at[2]]}\n\n{at[3]}", page, flags=re.DOTALL)
+    """Replaces what stands between `<!-- measured: NAME -->` and the next `<!-- end -->`, for each name in `content`."""
+    pattern = rf"(<!-- measured: ({'|'.join(content)}) -->).*?(<!-- end -->)"
+    return re.sub(pattern, lambda at: f"{at[1]}\n{content[at[2]]}\n\n{at[3]}", page, flags=re.DOTALL)
 
 
 def table(head: Sequence[str], rows: Iterable[Sequence[object]], numeric: bool = True) -> str:
@@ -80,21 +81,26 @@ def pause(finding: Finding) -> str:
     return f"{finding['pause_millis'] / 1000:.2f} s"
 
 
-def blocks(outputs: Mapping[str, str]) -> dict[str, str]:
+def beyond_memory_blocks(outputs: Mapping[str, str]) -> dict[str, str]:
+    found = Run(outputs["beyond-memory"]).one(workload="large-beyond-memory")
+    return {"beyond-memory-headline": beyond_memory_headline(found), "beyond-memory": beyond_memory(found)}
+
+
+def large_cluster_blocks(outputs: Mapping[str, str]) -> dict[str, str]:
+    cold_reads, slow_puts = (Run(outputs[name]).one(workload=f"large-{name}") for name in ("cold-reads", "slow-disk-puts"))
+    return {"large-restarts": large_restarts(Run(outputs["large-restarts"])), "slow-volume": slow_volume(cold_reads, slow_puts)}
+
+
+def in_memory_blocks(outputs: Mapping[str, str]) -> dict[str, str]:
     one, variants = Run(outputs["one-shard"]), Run(outputs["variants"])
     by_shards = {1: one, 12: Run(outputs["twelve-shards"])}
-    big_node, cold_reads, slow_puts = (Run(outputs[name]).one(workload=f"large-{name}") for name in ("beyond-memory", "cold-reads", "slow-disk-puts"))
     return {
-        "headline": headline(one, by_shards[12], big_node),
+        "in-memory-headline": in_memory_headline(one, by_shards[12]),
         "throughput": throughput(one),
-        "beyond-memory": beyond_memory(big_node),
-        "large-restarts": large_restarts(Run(outputs["large-restarts"])),
-        "slow-volume": slow_volume(cold_reads, slow_puts),
         "restarts": restarts(one),
         "overload": overload(one.one(workload="overload")),
         "shards": shards(by_shards, [(workload, clients) for workload in ("put", "get") for clients in (64, 0)]),
         "transactions": shards(by_shards, [("transfer", 0)]),
-        "scaling": scaling(Run(outputs["scaling"])),
         "warm-up": warm_up(one),
         "available": available(variants),
         "tls": tls(variants),
@@ -103,16 +109,24 @@ def blocks(outputs: Mapping[str, str]) -> dict[str, str]:
     }
 
 
-def headline(one: Run, twelve: Run, big_node: Finding) -> str:
+def scaling_blocks(outputs: Mapping[str, str]) -> dict[str, str]:
+    return {"scaling": scaling(Run(outputs["scaling"]))}
+
+
+def in_memory_headline(one: Run, twelve: Run) -> str:
     def medians(run: Run, clients: int, callers: int) -> list[str]:
-        return [run.ratio("etcd", workload, clients, callers).partition(" ")[0] + " times etcd" for workload in ("put", "get")]
+        return [run.ratio("etcd", workload, clients, callers).partition(" ")[0] for workload in ("put", "get")]
 
     rows = [[f"one shard, {CALLERS[kind]}", *medians(one, *kind)] for kind in ((64, 64), (0, 64), (1, 1))]
     rows.append([f"twelve shards, {CALLERS[64, 64]}", *medians(twelve, 64, 64)])
-    rates = (f"{big_node[name]:,.0f} a second" for name in ("overwrite_large", "gets_large"))
-    rows.append([f"one node alone, with {big_node['data_large']:.0f} GB of data and a heap of 1 GiB", *rates])
     ours, theirs = (pause(one.one(store=store, workload="failover")) for store in STORES)
-    return table(["load", "puts", "linearizable gets"], rows) + f"\n\nAfter the leader is killed, writes pause for {ours}, and in etcd for {theirs}."
+    return table(["times the rate of etcd", "puts", "linearizable gets"], rows) + f"\n\nAfter the leader is killed, writes pause for {ours}, and in etcd for {theirs}."
+
+
+def beyond_memory_headline(found: Finding) -> str:
+    head = ["one node with a heap of 1 GiB", "puts a second", "gets a second, from the disk", "start after SIGKILL"]
+    row = [f"{found['data_large']:.0f} GB of data", f"{found['overwrite_large']:,.0f}", f"{found['gets_large']:,.0f}", f"{found['start_large']:.1f} s"]
+    return table(head, [row])
 
 
 def beyond_memory(found: Finding) -> str:
@@ -130,8 +144,8 @@ def large_restarts(run: Run) -> str:
         whole, sent = f"{found['recovery_millis'] / 1000:.0f} s", f"{found['sent_bytes'] / 1e9:.1f} GB"
         return [title, whole, sent, f"{found['share']:.2f}", pause(found), f"{found['errors']:,}"]
 
-    rows = [row("absence", "a follower is away for 60 s"), row("roll", "each node is away for 30 s"), row("rebuild", "a follower loses its disk")]
-    return table(["4 GB on three nodes", "whole after", "tables sent", "writers' share of their rate", "longest pause", "failed requests"], rows)
+    rows = [row("absence", "a follower is away for 60 s"), row("roll", "each node in turn is away for 30 s (the longest recovery)"), row("rebuild", "a follower loses its disk")]
+    return table(["4 GB on three nodes", "time until whole", "tables sent", "share of the earlier write rate", "longest pause", "failed requests"], rows)
 
 
 def slow_volume(reads: Finding, puts: Finding) -> str:
@@ -139,8 +153,8 @@ def slow_volume(reads: Finding, puts: Finding) -> str:
         lone = reads[f"{workload}_1_caller"]
         return [f"{lone:,.0f}", f"{lone * reads[f'{workload}_16_callers']:,.0f}", f"{lone * reads[f'{workload}_16_clients']:,.0f}"]
 
-    head = ["a second, at 4 ms for a read", "one caller", "16 callers in one client", "16 clients"]
-    writes = f"At 1 ms, one node with 6 GB sustains {puts['puts']:,.0f} puts a second, or {puts['records']:.1f} MB/s of records."
+    head = ["operations a second, with a disk latency of 4 ms", "one caller", "16 callers in one client", "16 clients"]
+    writes = f"On a volume with a latency of 1 ms and 125 MB/s, one node with 6 GB of data sustains {puts['puts']:,.0f} puts a second, or {puts['records']:.1f} MB/s of records."
     return table(head, [["gets", *rates("get")], ["increments", *rates("increment")]]) + f"\n\n{writes} Its longest pause is {puts['longest_pause'] / 1000:.2f} s."
 
 

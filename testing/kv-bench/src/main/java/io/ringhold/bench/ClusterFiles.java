@@ -91,8 +91,8 @@ final class ClusterFiles {
   }
 
   /// Hard-links each node's `server.log` into `logs`, so that it outlives the cluster's directory.
-  static void keepLogs(Path cluster, int nodes, Path logs) throws IOException {
-    for (int node = 0; node < nodes; node++) {
+  static void keepLogs(Path cluster, Path logs) throws IOException {
+    for (int node = 0; Files.isDirectory(cluster.resolve(nodeName(node))); node++) {
       Path log = cluster.resolve(nodeName(node), LOG_DIRECTORY, "server.log");
       Path kept = logs.resolve(cluster.getFileName() + "-" + nodeName(node) + ".log");
       if (Files.exists(log) && !Files.exists(kept)) {

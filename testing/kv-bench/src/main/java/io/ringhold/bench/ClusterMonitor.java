@@ -171,7 +171,7 @@ final class ClusterMonitor implements AutoCloseable {
         measureDisks();
         if (turn % INTERVALS_PER_SCRAPE == 0) {
           scrapeAll();
-          ClusterFiles.keepLogs(cluster.directory(), cluster.size(), logs);
+          ClusterFiles.keepLogs(cluster.directory(), logs);
         }
         if (System.nanoTime() - printed.atNanos() >= PROGRESS_INTERVAL.toNanos()) {
           Writes now = writes();

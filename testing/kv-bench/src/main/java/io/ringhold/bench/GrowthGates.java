@@ -1,10 +1,10 @@
 package io.ringhold.bench;
 
+import static com.google.common.math.Quantiles.median;
+
 import io.ringhold.bench.DiskResult.Row;
 import java.util.List;
 import java.util.function.ToDoubleFunction;
-import java.util.stream.DoubleStream;
-import java.util.stream.IntStream;
 
 /// Compares a figure of a node with that of a node that has a tenth of its data.
 ///
@@ -17,27 +17,19 @@ record GrowthGates<T>(List<T> small, List<T> large) {
   /// Returns a row for each node, with the median of its rounds.
   List<Row> report(String name, String unit, ToDoubleFunction<T> figure) {
     return List.of(
-        Row.of(name + "-small", median(small.stream().mapToDouble(figure)), unit),
-        Row.of(name + "-large", median(large.stream().mapToDouble(figure)), unit));
+        Row.of(
+            name + "-small", median().compute(small.stream().mapToDouble(figure).toArray()), unit),
+        Row.of(
+            name + "-large", median().compute(large.stream().mapToDouble(figure).toArray()), unit));
   }
 
   /// Returns the rows of [#report], and one that fails if the figure has grown with the data.
   List<Row> requireNoGrowth(String name, String unit, ToDoubleFunction<T> figure) {
-    double growth =
-        median(
-            IntStream.range(0, small.size())
-                .mapToDouble(round ->
-                    figure.applyAsDouble(large.get(round))
-                        / figure.applyAsDouble(small.get(round))));
+    double growth = PairedRounds.medianRatio(large, small, figure);
     List<Row> both = report(name, unit, figure);
     return List.of(
         both.getFirst(),
         both.getLast(),
         Row.of(name + "-growth", growth, "times, as the median of the rounds").atMost(GROWTH_MAX));
-  }
-
-  static double median(DoubleStream values) {
-    double[] sorted = values.sorted().toArray();
-    return (sorted[(sorted.length - 1) / 2] + sorted[sorted.length / 2]) / 2;
   }
 }

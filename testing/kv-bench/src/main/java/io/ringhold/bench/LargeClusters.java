@@ -115,12 +115,12 @@ final class LargeClusters {
       cluster.awaitWhole();
       return cluster;
     } finally {
-      ClusterFiles.keepLogs(servers.directory().resolve(name), GROWN_NODES, logs);
+      ClusterFiles.keepLogs(servers.directory().resolve(name), logs);
     }
   }
 
   void remove(RingholdCluster cluster) throws IOException, InterruptedException {
-    ClusterFiles.keepLogs(cluster.directory(), GROWN_NODES, logs);
+    ClusterFiles.keepLogs(cluster.directory(), logs);
     cluster.down();
     ClusterFiles.delete(cluster.directory());
   }

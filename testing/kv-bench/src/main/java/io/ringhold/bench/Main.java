@@ -68,16 +68,18 @@ final class Main implements Callable<Integer> {
         boolean passed = new LargeBench(options, large, servers, this::print).run();
         return passed ? CommandLine.ExitCode.OK : CommandLine.ExitCode.SOFTWARE;
       }
-      if (options.runs(BenchOptions.Part.SCALING)) {
-        measureScaling(servers);
-      } else {
-        try (var subjects = new Subjects(options, servers)) {
-          subjects.start();
-          new Comparison(options, servers, subjects, this::print).run();
-        } catch (IOException | ExecutionException | RuntimeException e) {
-          servers.keepLogs();
-          throw e;
+      try {
+        if (options.runs(BenchOptions.Part.SCALING)) {
+          measureScaling(servers);
+        } else {
+          try (var subjects = new Subjects(options, servers)) {
+            subjects.start();
+            new Comparison(options, servers, subjects, this::print).run();
+          }
         }
+      } catch (IOException | ExecutionException | RuntimeException e) {
+        servers.keepLogs();
+        throw e;
       }
     }
     return CommandLine.ExitCode.OK;

@@ -1,8 +1,8 @@
 package io.ringhold.bench;
 
+import com.google.common.math.Quantiles;
 import java.util.List;
 import java.util.Locale;
-import java.util.stream.DoubleStream;
 import java.util.stream.IntStream;
 
 /// The throughput of the first store divided by that of another, round by round. The speed of a
@@ -30,7 +30,7 @@ record PairedRatio(Cell cell, String other, double median, double low, double hi
     return new PairedRatio(
         cell,
         other,
-        GrowthGates.median(DoubleStream.of(ratios)),
+        Quantiles.median().compute(ratios),
         ratios[outside],
         ratios[rounds - 1 - outside]);
   }

@@ -75,11 +75,11 @@ final class Scaling {
     }
     for (int nodes : options.nodes.stream().distinct().sorted().toList()) {
       // A control that has served a smaller size would be warmer than the measured cluster.
-      List<RingholdCluster> controls = new ArrayList<>();
+      List<RingholdCluster> started = new ArrayList<>();
       try {
-        measureSize(nodes, controls);
+        measureSize(nodes, started);
       } finally {
-        controls.forEach(RingholdCluster::discard);
+        started.forEach(RingholdCluster::discard);
       }
       if (settings.against().isEmpty()) {
         writeFiles(target);
@@ -96,27 +96,22 @@ final class Scaling {
     System.err.println("bench: scaling.json and scaling.svg are in " + target);
   }
 
-  private void measureSize(int nodes, List<RingholdCluster> controls)
+  /// Starts the clusters of one size, adds each to `started`, and measures them.
+  private void measureSize(int nodes, List<RingholdCluster> started)
       throws IOException, InterruptedException, ExecutionException {
+    // The measured cluster starts before its controls. If they were already running, they would
+    // take so much processor time that nine nodes could miss the deadline of `kv local up`.
+    started.add(start("cluster-of-" + nodes, home, nodes, settings.shards()));
+    boolean isOwnControl = nodes == RingholdCluster.NODES && settings.shards().isEmpty();
     if (settings.against().orElse(null) instanceof Path other) {
-      controls.add(start("other-of-" + nodes, other, nodes, settings.shards()));
-    } else if (!options.withoutControl) {
-      while (controls.size() < Math.round((double) nodes / RingholdCluster.NODES)) {
-        String name = "control-%d-of-%d".formatted(controls.size(), nodes);
-        controls.add(start(name, home, RingholdCluster.NODES, OptionalInt.empty()));
-      }
-      if (nodes == RingholdCluster.NODES && settings.shards().isEmpty()) {
-        // Three nodes with default settings are their own control.
-        compare(controls.getFirst(), List.of());
-        return;
+      started.add(start("other-of-" + nodes, other, nodes, settings.shards()));
+    } else if (!options.withoutControl && !isOwnControl) {
+      for (int i = 0; i < Math.round((double) nodes / RingholdCluster.NODES); i++) {
+        String name = "control-%d-of-%d".formatted(i, nodes);
+        started.add(start(name, home, RingholdCluster.NODES, OptionalInt.empty()));
       }
     }
-    RingholdCluster cluster = start("cluster-of-" + nodes, home, nodes, settings.shards());
-    try {
-      compare(cluster, List.copyOf(controls));
-    } finally {
-      cluster.discard();
-    }
+    compare(started.getFirst(), started.subList(1, started.size()));
   }
 
   private RingholdCluster start(String name, Path checkout, int nodes, OptionalInt shards)

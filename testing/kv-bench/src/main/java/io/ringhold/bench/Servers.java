@@ -33,14 +33,13 @@ final class Servers implements AutoCloseable {
     return directory;
   }
 
-  /// Links the logs of all three-node clusters into a directory that [#close] does not delete, and
-  /// says where that is.
+  /// Links the logs of all nodes into a directory that [#close] keeps, and says where that is.
   void keepLogs() {
     Path logs = directory.resolveSibling(directory.getFileName() + "-logs");
     try (var clusters = Files.list(directory)) {
       Files.createDirectories(logs);
       for (Path cluster : clusters.toList()) {
-        ClusterFiles.keepLogs(cluster, RingholdCluster.NODES, logs);
+        ClusterFiles.keepLogs(cluster, logs);
       }
       System.err.println("bench: the logs of the nodes that it started are in " + logs);
     } catch (IOException e) {

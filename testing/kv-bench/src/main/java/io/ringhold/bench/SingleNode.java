@@ -194,7 +194,7 @@ final class SingleNode implements AutoCloseable {
   /// Throws unless the backup passes `kv backup verify`. It first stops the node and deletes its
   /// data, to make room for the copy that the command makes.
   void wipeAndVerifyBackup() throws IOException, InterruptedException {
-    ClusterFiles.keepLogs(cluster.directory(), 1, clusters.logs());
+    ClusterFiles.keepLogs(cluster.directory(), clusters.logs());
     cluster.stop(0);
     cluster.wipe(0);
     var _ =

@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 
 /// Judges the figures of the scenarios of the disk that write.
 final class WriteGates {
@@ -67,7 +66,7 @@ final class WriteGates {
         rows.add(
             Row.of(
                     PUTS + "-against",
-                    medianRatio(rounds, base),
+                    PairedRounds.medianRatio(rounds, base, PutsRound::puts),
                     "times that of the other checkout, as the median of the rounds")
                 .atLeast(1.8)));
     rows.add(Row.of("records", recordBytes / 1e6, "MB/s").targetAtLeast(20));
@@ -85,12 +84,6 @@ final class WriteGates {
 
   private static double mean(List<PutsRound> rounds, ToDoubleFunction<PutsRound> figure) {
     return rounds.stream().mapToDouble(figure).average().orElseThrow();
-  }
-
-  private static double medianRatio(List<PutsRound> ours, List<PutsRound> theirs) {
-    return GrowthGates.median(
-        IntStream.range(0, ours.size())
-            .mapToDouble(round -> ours.get(round).puts() / theirs.get(round).puts()));
   }
 
   private static Row amplification(String name, TableWrites writes) {

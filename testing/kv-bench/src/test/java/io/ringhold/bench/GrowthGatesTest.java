@@ -3,6 +3,7 @@ package io.ringhold.bench;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -21,5 +22,14 @@ class GrowthGatesTest {
     assertThat(result.passed()).isEqualTo(passes);
     assertThat(result.json()).contains("\"start_small\":10.000");
     assertThat(result.value("start-large")).isEqualTo(second);
+  }
+
+  /// A round in which the node answered no request has no p99, and a median must not hide that.
+  @Test
+  void oneRoundWithoutP99FailsTheGate() {
+    var rounds = new GrowthGates<>(List.of(10.0, 10.0, 10.0), List.of(10.0, 10.0, Double.NaN));
+    var rows = rounds.requireNoGrowth("get-p99", "ms", Double::valueOf);
+
+    assertThat(new DiskResult("ringhold", DiskScenario.BEYOND_MEMORY, rows).passed()).isFalse();
   }
 }
