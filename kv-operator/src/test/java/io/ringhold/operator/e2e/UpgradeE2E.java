@@ -89,7 +89,12 @@ final class UpgradeE2E {
   /// As by default, the chart brings the definitions. Nothing of today's may be left for it.
   private void installReleasedOperator(Release release, Path values)
       throws IOException, InterruptedException {
-    helm("uninstall kv-operator --cascade=foreground --wait");
+    // Helm 4's --wait can return while a deletion in the foreground goes on, and that deletion then
+    // removes the next installation too. A plain uninstall removes the objects at once.
+    helm("uninstall kv-operator");
+    await("the operator's pods are gone")
+        .atMost(Duration.ofMinutes(2))
+        .until(() -> Operators.pods(client).isEmpty());
     Operators.takeLease(client);
     run("kubectl delete -f ../crds");
     helm(
