@@ -313,7 +313,7 @@ public record AdminCommands(ClusterState state, long nowMs) {
     MoveQueue moves = state.moves();
     for (Move move : moves.open()) {
       if (move.phase() == Move.Phase.SWAPPING && lost.storeId().equals(move.to())) {
-        moves = moves.with(move.fencedBy(state.epoch() + 1));
+        moves = moves.with(move.fencedAfter(state));
       }
     }
     ClusterState without =

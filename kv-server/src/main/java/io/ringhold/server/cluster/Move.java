@@ -1,5 +1,6 @@
 package io.ringhold.server.cluster;
 
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// A planned, running or finished move of one replica of a shard from one disk to another.
@@ -51,6 +52,20 @@ public record Move(
     return storeId.equals(from) || storeId.equals(to);
   }
 
+  boolean goesToOneOf(Set<String> storeIds) {
+    return to != null && storeIds.contains(to);
+  }
+
+  /// Returns the name of the source's node, or an empty string if the move has no source.
+  String sourceName(ClusterState state) {
+    return from == null ? "" : state.nameOf(from);
+  }
+
+  /// Returns the name of the target's node, or an empty string if the move has no target.
+  String targetName(ClusterState state) {
+    return to == null ? "" : state.nameOf(to);
+  }
+
   /// Whether the move can be cancelled, because it has not begun to change the group's voters.
   public boolean canBeCancelled() {
     return phase == Phase.PLANNED || phase == Phase.COPYING;
@@ -69,7 +84,9 @@ public record Move(
     return new Move(id, shard, other.from, to, phase, fence, other.reason, plannedAtMs, endedAtMs);
   }
 
-  Move fencedBy(long epoch) {
+  /// Returns this move in SWAPPING. Its fence is the epoch of the document that follows `state`.
+  Move fencedAfter(ClusterState state) {
+    long epoch = state.epoch() + 1;
     return new Move(id, shard, from, to, Phase.SWAPPING, epoch, reason, plannedAtMs, endedAtMs);
   }
 

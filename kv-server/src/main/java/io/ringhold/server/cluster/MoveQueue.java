@@ -6,7 +6,7 @@ import java.util.stream.Stream;
 
 /// The open and recently ended replica moves of the cluster, and their concurrency and rate limits.
 ///
-/// @param open the moves that have not ended, in the order in which they begin
+/// @param open the moves that have not ended, in the order in which they are planned to begin
 /// @param ended the last moves that have ended, newest first
 /// @param paused if true, no move begins, and none goes further than copying
 /// @param atOnce how many moves may run at the same time, or [#AUTOMATIC]
@@ -36,13 +36,6 @@ public record MoveQueue(
 
   MoveQueue withOpen(List<Move> next) {
     return new MoveQueue(next, ended, paused, atOnce, bytesPerSecond);
-  }
-
-  /// Returns the queue with two open moves updated, and put before all others.
-  MoveQueue withFirst(Move first, Move second) {
-    Stream<Move> others =
-        open.stream().filter(move -> move.id() != first.id() && move.id() != second.id());
-    return withOpen(Stream.concat(Stream.of(first, second), others).toList());
   }
 
   MoveQueue withPaused(boolean now) {

@@ -111,7 +111,7 @@ record MoveExecutor(
         waits.note(
             nameOf(move),
             swap.after().equals(swap.before())
-                ? "the shard's leader records the move's epoch, or still waits for a joining replica"
+                ? "the shard's leader records the move's epoch, as soon as no replica is joining"
                 : "the new replica catches up and takes the old one's vote");
         voters.swapAsync(state, swap, problem -> waits.note(nameOf(move), problem));
       }

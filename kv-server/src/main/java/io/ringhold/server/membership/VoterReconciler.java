@@ -4,6 +4,7 @@ import io.ringhold.server.cluster.ClusterState;
 import io.ringhold.server.cluster.Member;
 import io.ringhold.server.cluster.NextMoveStep;
 import io.ringhold.server.cluster.NextMoveStep.Group;
+import io.ringhold.server.cluster.VoterChanges;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.ArrayList;
@@ -53,7 +54,7 @@ final class VoterReconciler {
           state.belonging().map(Member::storeId).filter(id -> !state.isPlaced(at, id)).toList();
       group = ShardLeaderLookup.among(others, state, at, peerCalls);
     }
-    switch (NextMoveStep.repair(state, at, group, store -> prober.replica(state, store, at))) {
+    switch (VoterChanges.repair(state, at, group, store -> prober.replica(state, store, at))) {
       case NextMoveStep.Wait _, NextMoveStep.Write _ -> {}
       case NextMoveStep.PassLeadership pass -> passLeadership(state, pass);
       case NextMoveStep.Swap swap -> {

@@ -263,7 +263,7 @@ class AdminCommandsTest {
         accepted(state, on(state).replace("d", "", facts(List.of("a", "b", "c", "e"), List.of())));
     assertThat(next.moves().open())
         .containsExactly(
-            move(7, 0, "a", "d", Phase.SWAPPING).fencedBy(next.epoch()),
+            move(7, 0, "a", "d", Phase.SWAPPING).fencedAfter(state),
             move(9, 1, "d", "e", Phase.SWAPPING),
             new Move(100, 0, disk("d"), "disk-d2", Phase.PLANNED, 0, "replace d", NOW, 0),
             new Move(

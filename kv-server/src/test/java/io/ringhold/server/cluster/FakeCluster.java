@@ -17,6 +17,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// A cluster without Raft: sets of voters, disks that hold copies, orders on their way, and each
@@ -111,6 +112,16 @@ final class FakeCluster {
     }
   }
 
+  /// Runs an admin command on the newest document, and returns whether it was accepted.
+  boolean decide(Function<AdminCommands, ClusterDecision> command) {
+    if (command.apply(AdminCommands.on(document, 0))
+        instanceof ClusterDecision.Accepted(var next)) {
+      document = next;
+      return true;
+    }
+    return false;
+  }
+
   /// Takes the mover's next step on a document that it read once.
   void move(ClusterState read, Move move) {
     NextMoveStep.Observed observed =
@@ -127,7 +138,8 @@ final class FakeCluster {
           .as("current replicas after %s in %s", swap, led)
           .isGreaterThanOrEqualTo(placed.stream().filter(s -> isCurrent(led, s)).count());
     }
-    take(read, step);
+    // Only an order that raises the shard's fence may leave the voters as they are.
+    take(read, step, fence(move.shard()) < move.fence() ? 0 : 1);
   }
 
   private static boolean isCurrent(Group.Led led, String store) {
@@ -138,14 +150,15 @@ final class FakeCluster {
   void repair(ClusterState read, int shard) {
     take(
         read,
-        NextMoveStep.repair(read, shard, observe(shard), store -> observe(read, store, shard)));
+        VoterChanges.repair(read, shard, observe(shard), store -> observe(read, store, shard)),
+        1);
   }
 
-  private void take(ClusterState read, NextMoveStep step) {
+  private void take(ClusterState read, NextMoveStep step, int voterChangesMin) {
     if (step instanceof NextMoveStep.Swap swap) {
       assertThat(Sets.symmetricDifference(Set.copyOf(swap.before()), Set.copyOf(swap.after())))
           .as("voters that come or go in %s", swap)
-          .hasSizeLessThanOrEqualTo(1);
+          .hasSizeBetween(voterChangesMin, 1);
     }
     switch (step) {
       case NextMoveStep.Wait _ -> {}

@@ -12,7 +12,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
-import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
@@ -190,7 +189,7 @@ class MovesSimulationTest {
 
     private void setReplication(int replicas) {
       int before = cluster.document().replication();
-      verb(verbs -> verbs.setReplication(replicas, facts(), Map.of()));
+      cluster.decide(verbs -> verbs.setReplication(replicas, facts(), Map.of()));
       if (cluster.document().replication() != before) {
         replicationChanges++;
         assertThat(RebalancePlanner.projected(cluster.document()).stream().skip(1))
@@ -227,15 +226,16 @@ class MovesSimulationTest {
     private void someVerb() {
       String node = someNode();
       switch (random.nextInt(13)) {
-        case 0 -> verb(verbs -> verbs.drain(node, facts()));
-        case 1 -> verb(verbs -> verbs.undrain(node));
+        case 0 -> cluster.decide(verbs -> verbs.drain(node, facts()));
+        case 1 -> cluster.decide(verbs -> verbs.undrain(node));
         case 2 -> remove(node);
-        case 3, 4 -> verb(AdminCommands::rebalance);
-        case 5 -> verb(random.nextBoolean() ? AdminCommands::pause : AdminCommands::resume);
-        case 6, 7 -> verb(verbs -> verbs.moveShard(someShard(), node, someNode()));
+        case 3, 4 -> cluster.decide(AdminCommands::rebalance);
+        case 5 ->
+            cluster.decide(random.nextBoolean() ? AdminCommands::pause : AdminCommands::resume);
+        case 6, 7 -> cluster.decide(verbs -> verbs.moveShard(someShard(), node, someNode()));
         case 8 -> cancelOne();
         case 9 -> join("n" + random.nextInt(NODES_MAX));
-        case 10 -> verb(verbs -> verbs.limit(1 + random.nextInt(4), null));
+        case 10 -> cluster.decide(verbs -> verbs.limit(1 + random.nextInt(4), null));
         case 11 -> rebuild(someStore(), someShard());
         default -> {
           if (random.nextInt(3) == 0) {
@@ -251,7 +251,7 @@ class MovesSimulationTest {
       List<Move> open = cluster.document().moves().open();
       if (!open.isEmpty()) {
         long id = open.get(random.nextInt(open.size())).id();
-        verb(verbs -> verbs.cancel(id));
+        cluster.decide(verbs -> verbs.cancel(id));
       }
     }
 
@@ -260,13 +260,6 @@ class MovesSimulationTest {
       ClusterState before = cluster.document();
       if (RebuildPlanner.rebuild(before, store, shard, 0)
           instanceof ClusterDecision.Accepted(var next)) {
-        cluster.write(before, next);
-      }
-    }
-
-    private void verb(Function<AdminCommands, ClusterDecision> verb) {
-      ClusterState before = cluster.document();
-      if (verb.apply(AdminCommands.on(before, 0)) instanceof ClusterDecision.Accepted(var next)) {
         cluster.write(before, next);
       }
     }
@@ -289,7 +282,7 @@ class MovesSimulationTest {
           cluster.shards().stream()
               .filter(shard -> !cluster.isLed(shard) || cluster.voters(shard).contains(store))
               .toList();
-      verb(verbs -> verbs.remove(node, holds, named));
+      cluster.decide(verbs -> verbs.remove(node, holds, named));
     }
 
     private void replace(String node) {
@@ -301,7 +294,7 @@ class MovesSimulationTest {
         join(node);
       } else {
         String with = random.nextBoolean() ? "" : someNode();
-        verb(verbs -> verbs.replace(node, with, facts()));
+        cluster.decide(verbs -> verbs.replace(node, with, facts()));
       }
     }
 
@@ -401,7 +394,7 @@ class MovesSimulationTest {
     /// No more faults and verbs, but for those that mend: every move ends, and what is left over is
     /// deleted.
     private void peace() {
-      verb(AdminCommands::resume);
+      cluster.decide(AdminCommands::resume);
       check(STEPS);
       cluster.document().members().forEach(member -> cluster.start(member.storeId()));
       for (int step = STEPS; !isAtRest(); step++) {
@@ -420,7 +413,7 @@ class MovesSimulationTest {
         } else if (dice < 99) {
           cluster.tend(someStore(), someShard());
         } else if (random.nextBoolean()) {
-          verb(AdminCommands::rebalance);
+          cluster.decide(AdminCommands::rebalance);
         } else {
           cluster.document().belonging().toList().stream()
               .filter(member -> cluster.isWiped(member.storeId()))
@@ -430,7 +423,7 @@ class MovesSimulationTest {
                 if (random.nextBoolean()) {
                   join(node);
                 } else {
-                  verb(verbs -> verbs.replace(node, "", facts()));
+                  cluster.decide(verbs -> verbs.replace(node, "", facts()));
                 }
               });
         }

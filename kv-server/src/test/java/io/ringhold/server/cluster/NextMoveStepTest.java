@@ -98,7 +98,7 @@ class NextMoveStepTest {
             open(rest)
                 .ifPresentOrElse(move -> step(move, rest), () -> lines.add("  no move is open"));
         case "repair" ->
-            answer(NextMoveStep.repair(state, 0, group(rest), _ -> replica("missing", rest)));
+            answer(VoterChanges.repair(state, 0, group(rest), _ -> replica("missing", rest)));
         default -> assertThat(line).matches("|#.*");
       }
     }

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
-import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
 /// The target of a move is replaced just before it gets its vote, and then returns. While it
@@ -29,7 +28,7 @@ class ReplacedTargetTest {
     ClusterState first =
         States.of(3, List.of("a", "b", "c", "d", "e"), List.of(List.of("a", "b", "c")));
     FakeCluster cluster = new FakeCluster(new Random(1), first, protection);
-    decide(cluster, commands -> commands.moveShard(SHARD, "a", "d"));
+    assertThat(cluster.decide(commands -> commands.moveShard(SHARD, "a", "d"))).isTrue();
     while (firstMove(cluster).phase() != Move.Phase.SWAPPING) {
       cluster.move(cluster.document(), firstMove(cluster));
       cluster.tend(D, SHARD);
@@ -39,7 +38,7 @@ class ReplacedTargetTest {
 
     cluster.stop(D);
     var nobodyAnswers = new AdminCommands.Facts(List.of(), Map.of(), Map.of(), List.of());
-    decide(cluster, commands -> commands.replace("d", "e", nobodyAnswers));
+    assertThat(cluster.decide(commands -> commands.replace("d", "e", nobodyAnswers))).isTrue();
     while (firstMove(cluster).id() == move.id()) {
       cluster.move(cluster.document(), firstMove(cluster));
       cluster.deliver();
@@ -59,12 +58,5 @@ class ReplacedTargetTest {
 
   private static Move firstMove(FakeCluster cluster) {
     return cluster.document().moves().open().getFirst();
-  }
-
-  private static void decide(
-      FakeCluster cluster, Function<AdminCommands, ClusterDecision> command) {
-    ClusterState before = cluster.document();
-    cluster.write(
-        before, ((ClusterDecision.Accepted) command.apply(AdminCommands.on(before, 0))).next());
   }
 }

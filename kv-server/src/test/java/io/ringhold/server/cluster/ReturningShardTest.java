@@ -54,9 +54,7 @@ class ReturningShardTest {
   }
 
   private static void verb(FakeCluster cluster, String from, String to) {
-    ClusterState before = cluster.document();
-    ClusterDecision decision = AdminCommands.on(before, 0).moveShard(SHARD, from, to);
-    cluster.write(before, ((ClusterDecision.Accepted) decision).next());
+    assertThat(cluster.decide(commands -> commands.moveShard(SHARD, from, to))).isTrue();
   }
 
   private static void goOnUntil(FakeCluster cluster, String store, BooleanSupplier end) {

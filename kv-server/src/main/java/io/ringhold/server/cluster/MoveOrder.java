@@ -1,0 +1,96 @@
+package io.ringhold.server.cluster;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+
+/// Decides which of the open moves of one shard must wait for another, and which are obsolete.
+final class MoveOrder {
+  private MoveOrder() {}
+
+  /// Whether the move rebuilds a damaged replica and waits for no other move, so it has priority. A
+  /// planned move has a fence only if it has stepped back from SWAPPING to let another one run.
+  static boolean goesFirst(ClusterState state, Move move) {
+    return RebuildPlanner.isRebuild(move)
+        && !waitsForTarget(state, move)
+        && !(move.fence() > 0 && yields(state, move));
+  }
+
+  /// Whether this move only removes a replica, and must wait for a move of its shard that has a
+  /// target. A move that itself [waits][#waitsForTarget] does not count, or two rebuilds would
+  /// deadlock.
+  static boolean yields(ClusterState state, Move move) {
+    return move.to() == null
+        && state
+            .moves()
+            .of(move.shard())
+            .anyMatch(other -> other.to() != null && !waitsForTarget(state, other));
+  }
+
+  /// Whether the move only adds a replica, to a disk from which an earlier move in the queue must
+  /// first remove one. If it overtook that move, it would be cancelled, and the shard would stay
+  /// one replica short.
+  static boolean waitsForTarget(ClusterState state, Move move) {
+    return move.from() == null
+        && state
+            .moves()
+            .of(move.shard())
+            .takeWhile(earlier -> earlier.id() != move.id())
+            .anyMatch(earlier -> Objects.equals(earlier.from(), move.to()));
+  }
+
+  /// Reorders the moves of one shard after the source of one has changed. Each then finds a replica
+  /// on its source and none on its target, as far as that is possible. Moves that are left over,
+  /// such as one from a disk to itself, change nothing together, and will be cancelled.
+  static MoveQueue reordered(ClusterState state, MoveQueue moves, int shard) {
+    List<Move> left = new ArrayList<>(moves.of(shard).toList());
+    left.sort(Comparator.comparing(move -> !move.isRunning()));
+    List<String> stores = state.storesOf(shard);
+    List<Move> open = new ArrayList<>(moves.open());
+    for (int i = 0; i < open.size(); i++) {
+      if (open.get(i).shard() == shard) {
+        Move next = firstThatFits(left, stores);
+        left.remove(next);
+        open.set(i, next);
+        stores = RebalancePlanner.after(stores, next);
+      }
+    }
+    return moves.withOpen(open);
+  }
+
+  private static Move firstThatFits(List<Move> moves, List<String> stores) {
+    return moves.stream().filter(move -> fits(move, stores)).findFirst().orElse(moves.getFirst());
+  }
+
+  private static boolean fits(Move move, List<String> stores) {
+    return (move.from() == null || stores.contains(move.from()))
+        && (move.to() == null || !stores.contains(move.to()));
+  }
+
+  /// Whether a move still fits the placement. It was planned on the result of earlier moves, and if
+  /// one of those was cancelled, it could add or remove one replica too many.
+  static boolean makesSense(ClusterState state, Move move) {
+    List<String> stores = state.storesOf(move.shard());
+    if (!fits(move, stores)) {
+      return false;
+    }
+    if (move.to() != null) {
+      return state.store(move.to()).filter(Member::takesReplicas).isPresent();
+    }
+    // An only replica is not rebuilt either: there is nothing to copy it from.
+    return stores.size() > 1
+        && (state.moves().open().stream().anyMatch(other -> formRebuild(move, other))
+            || move.shard() == ClusterState.META
+            || stores.size() > state.replicasWanted());
+  }
+
+  /// Whether these are the two moves of a rebuild, which remove a disk's replica and add it again.
+  private static boolean formRebuild(Move away, Move back) {
+    return away.shard() == back.shard()
+        && away.id() < back.id()
+        && away.to() == null
+        && back.from() == null
+        && Objects.equals(away.from(), back.to());
+  }
+}
