@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A plan that was not carried out matches again whenever the same members are down, if only for a
 /// restart. So a request expires, a refusal ends it, and a new KvCluster ignores the plan that it
-/// was created with. Removing the field cancels the plan. After an unanswered call, a request
-/// outlasts the [#REFUSALS_AFTER_A_CRASH].
+/// was created with. Removing the field cancels the plan. After an unanswered call, the refusals in
+/// [#REFUSALS_AFTER_A_CRASH] do not end the request.
 public final class Recovery {
   public static final String ADVICE =
       "If the disks of a majority are lost for good, run kv recover in a surviving pod, read its plan, and set spec.recover.planId";

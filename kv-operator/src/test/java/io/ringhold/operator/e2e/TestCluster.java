@@ -15,6 +15,7 @@ import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.api.model.SecretBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.fabric8.kubernetes.client.dsl.ExecWatch;
 import io.fabric8.kubernetes.client.dsl.Resource;
 import io.fabric8.kubernetes.client.utils.Serialization;
@@ -377,6 +378,19 @@ final class TestCluster implements AutoCloseable {
         .lines()
         .map(FailedOperation::parse)
         .toList();
+  }
+
+  /// Prints the end of each member's log. Call it before [#close], which deletes the pods.
+  void printLogs() {
+    for (Pod pod : pods()) {
+      String log;
+      try {
+        log = client.pods().resource(pod).inContainer("kv-server").tailingLines(200).getLog();
+      } catch (KubernetesClientException e) {
+        log = "it cannot be read: " + e.getMessage();
+      }
+      System.out.printf("e2e: the log of %s:%n%s%n", pod.getMetadata().getName(), log);
+    }
   }
 
   private Path keepEvidence() {

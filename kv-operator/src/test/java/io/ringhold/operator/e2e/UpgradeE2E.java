@@ -76,7 +76,12 @@ final class UpgradeE2E {
       Content upgraded;
       try (var cluster = new TestCluster(client, "ringhold-upgrade")) {
         createReleased(cluster, release.tag());
-        upgraded = upgradeUnderLoad(cluster, release.tag());
+        try {
+          upgraded = upgradeUnderLoad(cluster, release.tag());
+        } catch (AssertionError | Exception failure) {
+          cluster.printLogs();
+          throw failure;
+        }
       }
       assertThat(restore(upgraded.moment())).isEqualTo(upgraded);
     } finally {
