@@ -5,6 +5,7 @@ import io.ringhold.bench.DiskResult.Row;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
 
@@ -21,6 +22,7 @@ final class ColdReadsTrial {
   private static final Volume USUAL =
       new Volume(DiskBench.BYTES_PER_SECOND, Duration.ofMillis(1), PAGE_CACHE_BYTES);
   private static final int CALLERS = 16;
+  private static final int ROUNDS = 11;
   private static final Cell ONE_GET = new Cell(Workload.GET, 1, 1);
 
   /// @param diskReads the reads of all nodes' disks for one operation
@@ -31,9 +33,13 @@ final class ColdReadsTrial {
     }
 
     Row over(Rate base, String name, String baseName) {
+      return row(name, perSecond / base.perSecond, baseName);
+    }
+
+    Row row(String name, double ratio, String baseName) {
       return Row.of(
           name,
-          perSecond / base.perSecond,
+          ratio,
           "times %s: %s %s".formatted(baseName, DiskResult.number(perSecond), details()));
     }
 
@@ -97,16 +103,34 @@ final class ColdReadsTrial {
   }
 
   /// Adds report rows for the throughput of 16 callers relative to that of a single caller, which
-  /// must be at least `gainMin`. Returns the single caller's rate.
+  /// must be at least `gainMin`. Returns the single caller's rate in its median round.
+  ///
+  /// It takes the median of many rounds, because background work can slow one round by a third.
   private Rate gainOfCallers(Workload workload, double gainMin)
       throws InterruptedException, ExecutionException {
-    Rate shared = rate(cold, new Cell(workload, CALLERS, 1), measured);
-    Rate apart = rate(cold, new Cell(workload, CALLERS, CALLERS), measured);
-    Rate lone = rate(cold, new Cell(workload, 1, 1), measured);
-    rows.add(lone.row(workload + "-1-caller"));
-    rows.add(shared.over(lone, workload + "-16-callers", "1 caller").atLeast(gainMin));
-    rows.add(apart.over(lone, workload + "-16-clients", "1 caller").atLeast(gainMin));
-    return lone;
+    List<Rate> shared = new ArrayList<>();
+    List<Rate> apart = new ArrayList<>();
+    List<Rate> lone = new ArrayList<>();
+    Duration time = measured.dividedBy(2);
+    for (int round = 0; round < ROUNDS; round++) {
+      shared.add(rate(cold, new Cell(workload, CALLERS, 1), time));
+      apart.add(rate(cold, new Cell(workload, CALLERS, CALLERS), time));
+      lone.add(rate(cold, new Cell(workload, 1, 1), time));
+    }
+    rows.add(median(lone).row(workload + "-1-caller"));
+    rows.add(gain(workload + "-16-callers", shared, lone).atLeast(gainMin));
+    rows.add(gain(workload + "-16-clients", apart, lone).atLeast(gainMin));
+    return median(lone);
+  }
+
+  private static Row gain(String name, List<Rate> many, List<Rate> lone) {
+    double ratio = PairedRounds.medianRatio(many, lone, Rate::perSecond);
+    return median(many).row(name, ratio, "1 caller");
+  }
+
+  private static Rate median(List<Rate> rounds) {
+    var sorted = rounds.stream().sorted(Comparator.comparingDouble(Rate::perSecond)).toList();
+    return sorted.get(sorted.size() / 2);
   }
 
   private void cachedKey() throws InterruptedException, ExecutionException {
