@@ -10,7 +10,8 @@ final class MoveOrder {
   private MoveOrder() {}
 
   /// Whether the move rebuilds a damaged replica and waits for no other move, so it has priority. A
-  /// planned move has a fence only if it has stepped back from SWAPPING to let another one run.
+  /// rebuild that has stepped back from SWAPPING keeps its fence, and has no priority while it
+  /// [yields][#yields].
   static boolean goesFirst(ClusterState state, Move move) {
     return RebuildPlanner.isRebuild(move)
         && !waitsForTarget(state, move)
@@ -40,9 +41,8 @@ final class MoveOrder {
             .anyMatch(earlier -> Objects.equals(earlier.from(), move.to()));
   }
 
-  /// Reorders the moves of one shard after the source of one has changed. Each then finds a replica
-  /// on its source and none on its target, as far as that is possible. Moves that are left over,
-  /// such as one from a disk to itself, change nothing together, and will be cancelled.
+  /// Reorders the moves of one shard after the source of one has changed, so that each finds a
+  /// replica on its source and none on its target.
   static MoveQueue reordered(ClusterState state, MoveQueue moves, int shard) {
     List<Move> left = new ArrayList<>(moves.of(shard).toList());
     left.sort(Comparator.comparing(move -> !move.isRunning()));
@@ -59,8 +59,13 @@ final class MoveOrder {
     return moves.withOpen(open);
   }
 
+  /// A move from a disk to itself never fits, and will be cancelled. It keeps its turn, because
+  /// later the disk may have no replica, and [RebalancePlanner#projected] would then count one.
   private static Move firstThatFits(List<Move> moves, List<String> stores) {
-    return moves.stream().filter(move -> fits(move, stores)).findFirst().orElse(moves.getFirst());
+    return moves.stream()
+        .filter(move -> fits(move, stores) || Objects.equals(move.from(), move.to()))
+        .findFirst()
+        .orElse(moves.getFirst());
   }
 
   private static boolean fits(Move move, List<String> stores) {
@@ -80,13 +85,13 @@ final class MoveOrder {
     }
     // An only replica is not rebuilt either: there is nothing to copy it from.
     return stores.size() > 1
-        && (state.moves().open().stream().anyMatch(other -> formRebuild(move, other))
+        && (state.moves().open().stream().anyMatch(other -> removeAndAddAgain(move, other))
             || move.shard() == ClusterState.META
             || stores.size() > state.replicasWanted());
   }
 
-  /// Whether these are the two moves of a rebuild, which remove a disk's replica and add it again.
-  private static boolean formRebuild(Move away, Move back) {
+  /// Whether `away` removes a disk's replica and `back` adds it again, as in a rebuild.
+  private static boolean removeAndAddAgain(Move away, Move back) {
     return away.shard() == back.shard()
         && away.id() < back.id()
         && away.to() == null

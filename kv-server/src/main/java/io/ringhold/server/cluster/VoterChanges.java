@@ -70,9 +70,9 @@ public final class VoterChanges {
         : end;
   }
 
-  /// Cancels a move whose target disk was replaced. `kv node replace` has planned a move from that
-  /// disk, which will never hold the replica. So that move is given the source of the cancelled
-  /// one. Otherwise it would be cancelled too, and the shard could stay one replica short.
+  /// Cancels a move from a to d after the disk d was replaced by e. `kv node replace` has planned a
+  /// move from d to e, but d will never hold the replica. So that becomes a move from a to e.
+  /// Otherwise it would be cancelled too, and the shard could stay one replica short.
   private static NextMoveStep withoutLostTarget(ClusterState state, Move move, long nowMs) {
     Move cancelled = move.ended(Phase.CANCELLED, nowMs);
     MoveQueue others = state.moves().with(cancelled);
@@ -145,7 +145,8 @@ public final class VoterChanges {
   }
 
   /// Resolves a deadlock: `move` cannot remove its replica while another voter lags, and the move
-  /// that removes that voter waits for `move`. Returns a step that runs that one first, or empty.
+  /// that removes the lagging voter waits for `move`. Returns a step that lets the waiting move run
+  /// first, or empty.
   private static Optional<NextMoveStep> removeLaggingFirst(
       ClusterState state, Move move, Group.Led led) {
     if (move.to() != null || led.lags(move.from()) || state.moves().paused()) {
