@@ -45,6 +45,10 @@ final class UpgradeE2E {
   /// expire.
   private static final List<String> COMPARED_PREFIXES = List.of("pkg/", "go/", "python/");
 
+  /// Under the load of this test, a new JVM gets a fifth of a processor or less. So `kv` can spend
+  /// its default timeout on loading classes, before it has connected.
+  private static final String LONG_TIMEOUT = "--timeout 1m";
+
   /// @param tag the tag of the release's images
   /// @param chart the directory of its operator's Helm chart
   record Release(String tag, String chart) {}
@@ -203,8 +207,8 @@ final class UpgradeE2E {
   /// Fails if the prefix has no keys, because two empty exports would be equal too.
   private static String hashOfKeys(TestCluster cluster, String prefix) {
     return cluster.kv(
-        "export --prefix %s >/tmp/export 2>/dev/null && test -s /tmp/export && sha256sum </tmp/export"
-            .formatted(prefix));
+        "export --prefix %s %s >/tmp/export 2>/dev/null && test -s /tmp/export && sha256sum </tmp/export"
+            .formatted(prefix, LONG_TIMEOUT));
   }
 
   private void upgradeOperator(TestCluster cluster, String release)
@@ -249,7 +253,8 @@ final class UpgradeE2E {
   }
 
   private static int featureLevel(TestCluster cluster) {
-    return Integer.parseInt(cluster.kv("nodes").replaceAll("(?s).*feature level (\\d+);.*", "$1"));
+    String nodes = cluster.kv("nodes " + LONG_TIMEOUT);
+    return Integer.parseInt(nodes.replaceAll("(?s).*feature level (\\d+);.*", "$1"));
   }
 
   private static int featureLevelOfThisBuild() throws IOException {
