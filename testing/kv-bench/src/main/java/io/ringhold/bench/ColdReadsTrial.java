@@ -22,7 +22,11 @@ final class ColdReadsTrial {
   private static final Volume USUAL =
       new Volume(DiskBench.BYTES_PER_SECOND, Duration.ofMillis(1), PAGE_CACHE_BYTES);
   private static final int CALLERS = 16;
+
+  /// Each ratio that has a gate is the median of this many rounds, because background work such as
+  /// the scrub can slow one round by a third.
   private static final int ROUNDS = 11;
+
   private static final Cell ONE_GET = new Cell(Workload.GET, 1, 1);
 
   /// @param diskReads the reads of all nodes' disks for one operation
@@ -58,7 +62,7 @@ final class ColdReadsTrial {
 
   /// @param cold a load generator for all records, with [#CLIENTS] clients
   /// @param cached a load generator for a single record, which therefore stays cached
-  /// @param measured how long each throughput is measured
+  /// @param measured how long a throughput is measured. Each of the [#ROUNDS] takes half as long
   ColdReadsTrial(
       RingholdCluster cluster,
       DiskModel disk,
@@ -104,8 +108,6 @@ final class ColdReadsTrial {
 
   /// Adds report rows for the throughput of 16 callers relative to that of a single caller, which
   /// must be at least `gainMin`. Returns the single caller's rate in its median round.
-  ///
-  /// It takes the median of many rounds, because background work can slow one round by a third.
   private Rate gainOfCallers(Workload workload, double gainMin)
       throws InterruptedException, ExecutionException {
     List<Rate> shared = new ArrayList<>();
@@ -118,14 +120,14 @@ final class ColdReadsTrial {
       lone.add(rate(cold, new Cell(workload, 1, 1), time));
     }
     rows.add(median(lone).row(workload + "-1-caller"));
-    rows.add(gain(workload + "-16-callers", shared, lone).atLeast(gainMin));
-    rows.add(gain(workload + "-16-clients", apart, lone).atLeast(gainMin));
+    rows.add(ratio(workload + "-16-callers", shared, lone, "1 caller").atLeast(gainMin));
+    rows.add(ratio(workload + "-16-clients", apart, lone, "1 caller").atLeast(gainMin));
     return median(lone);
   }
 
-  private static Row gain(String name, List<Rate> many, List<Rate> lone) {
-    double ratio = PairedRounds.medianRatio(many, lone, Rate::perSecond);
-    return median(many).row(name, ratio, "1 caller");
+  private static Row ratio(String name, List<Rate> rounds, List<Rate> base, String baseName) {
+    double ratio = PairedRounds.medianRatio(rounds, base, Rate::perSecond);
+    return median(rounds).row(name, ratio, baseName);
   }
 
   private static Rate median(List<Rate> rounds) {
@@ -134,22 +136,28 @@ final class ColdReadsTrial {
   }
 
   private void cachedKey() throws InterruptedException, ExecutionException {
-    Rate besideShared = cachedBeside(CALLERS, 1);
-    Rate besideApart = cachedBeside(CALLERS, CALLERS);
+    List<Rate> besideShared = new ArrayList<>();
+    List<Rate> besideApart = new ArrayList<>();
+    List<Rate> alone = new ArrayList<>();
+    Duration time = measured.dividedBy(2);
+    for (int round = 0; round < ROUNDS; round++) {
+      besideShared.add(cachedBeside(CALLERS, 1, time));
+      besideApart.add(cachedBeside(CALLERS, CALLERS, time));
+      alone.add(rate(cached, ONE_GET, time));
+    }
     disk.set(USUAL);
-    Rate besideMany = cachedBeside(CLIENTS, CLIENTS);
+    Rate besideMany = cachedBeside(CLIENTS, CLIENTS, measured);
     disk.set(SLOW);
-    Rate alone = rate(cached, ONE_GET, measured);
-    rows.add(alone.row("cached-alone"));
-    rows.add(besideShared.over(alone, "cached-beside-16-callers", "alone").atLeast(0.25));
-    rows.add(besideApart.over(alone, "cached-beside-16-clients", "alone").atLeast(0.25));
-    rows.add(besideMany.over(alone, "cached-beside-64-clients-1ms", "alone"));
+    rows.add(median(alone).row("cached-alone"));
+    rows.add(ratio("cached-beside-16-callers", besideShared, alone, "alone").atLeast(0.25));
+    rows.add(ratio("cached-beside-16-clients", besideApart, alone, "alone").atLeast(0.25));
+    rows.add(besideMany.over(median(alone), "cached-beside-64-clients-1ms", "alone"));
   }
 
-  private Rate cachedBeside(int callers, int clients)
+  private Rate cachedBeside(int callers, int clients, Duration time)
       throws InterruptedException, ExecutionException {
     RunningLoad others = cold.startLoad(new Cell(Workload.GET, callers, clients));
-    Rate rate = rate(cached, ONE_GET, measured);
+    Rate rate = rate(cached, ONE_GET, time);
     others.stop();
     failed += others.tally().allErrors;
     // The reads of the disk were those of the other callers.
