@@ -79,7 +79,7 @@ public record Move(
     return new Move(id, shard, from, to, phase, fence, next, plannedAtMs, endedAtMs);
   }
 
-  /// Returns this move with another move's source, and with its reason, which is about the source.
+  /// Returns a copy with the other move's source and reason. The reason describes the source.
   Move withSourceOf(Move other) {
     return new Move(id, shard, other.from, to, phase, fence, other.reason, plannedAtMs, endedAtMs);
   }

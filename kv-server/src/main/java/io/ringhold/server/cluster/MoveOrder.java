@@ -59,8 +59,9 @@ final class MoveOrder {
     return moves.withOpen(open);
   }
 
-  /// A move from a disk to itself never fits, and will be cancelled. It keeps its turn, because
-  /// later the disk may have no replica, and [RebalancePlanner#projected] would then count one.
+  /// Returns the first move that fits, or that goes from a disk to itself. Such a move will be
+  /// cancelled, but is not postponed: behind a move that empties its disk, it would make
+  /// [RebalancePlanner#projected] count a replica that does not exist.
   private static Move firstThatFits(List<Move> moves, List<String> stores) {
     return moves.stream()
         .filter(move -> fits(move, stores) || Objects.equals(move.from(), move.to()))

@@ -226,7 +226,7 @@ public final class VoterChanges {
         .orElseGet(() -> Stream.concat(led.voters().stream(), Stream.of(comes)).toList());
   }
 
-  /// Returns the voters without one that is not in `goal`, preferably one that lags.
+  /// Drops one voter outside `goal`, preferably a lagging one, and returns the rest.
   private static List<String> withoutOne(List<String> goal, Group.Led led) {
     Stream<String> surplus = led.voters().stream().filter(store -> !goal.contains(store));
     return without(led, surplus.min(Comparator.comparing(led::isCurrent)).orElseThrow());

@@ -62,7 +62,7 @@ final class ColdReadsTrial {
 
   /// @param cold a load generator for all records, with [#CLIENTS] clients
   /// @param cached a load generator for a single record, which therefore stays cached
-  /// @param measured how long a throughput is measured. Each of the [#ROUNDS] takes half as long
+  /// @param measured how long a throughput is measured. Within a round, it gets half that time
   ColdReadsTrial(
       RingholdCluster cluster,
       DiskModel disk,
