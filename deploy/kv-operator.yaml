@@ -3028,7 +3028,7 @@ spec:
                     - "Requested"
                     type: "string"
                   unanswered:
-                    description: "True if a member may have stored the plan without answering. The operator then keeps asking, even if other members compute a different plan or find no usable replica."
+                    description: "True if a member may have stored the plan without the operator learning of it. The operator then keeps asking, even if other members compute a different plan or find no usable replica."
                     type: "boolean"
                 type: "object"
               replacing:

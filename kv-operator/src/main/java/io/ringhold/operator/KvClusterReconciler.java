@@ -15,6 +15,7 @@ import io.javaoperatorsdk.operator.processing.event.source.EventSource;
 import io.javaoperatorsdk.operator.processing.retry.GradualRetry;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.ringhold.operator.act.Actuator;
+import io.ringhold.operator.act.ConfirmationTracker;
 import io.ringhold.operator.admin.AdminCallException;
 import io.ringhold.operator.api.KvCluster;
 import io.ringhold.operator.api.KvClusterStatus;
@@ -80,6 +81,7 @@ public final class KvClusterReconciler implements Reconciler<KvCluster> {
   private final EventRecorder events;
   private final RestoreJobRunner restoreJobs;
   private final OperatorMeters meters;
+  private final ConfirmationTracker confirmations = new ConfirmationTracker();
 
   /// The action that each cluster's last reconciliation planned. A destructive one runs only if
   /// planned twice in a row. An entry stays until uncached reads find nothing to write.
@@ -165,10 +167,12 @@ public final class KvClusterReconciler implements Reconciler<KvCluster> {
     if (seen == null) {
       intended.remove(id);
       lastFresh.remove(id);
+      confirmations.forget(id);
       meters.forget(id.getNamespace().orElse("") + "/" + id.getName());
       return UpdateControl.noUpdate();
     }
     lastFresh.put(id, seen.now());
+    confirmations.observe(seen);
     Plan plan = Planner.next(seen);
     Action before = intended.get(id);
     Outcome outcome = act(id, seen, plan.action(), before);
@@ -214,6 +218,7 @@ public final class KvClusterReconciler implements Reconciler<KvCluster> {
   }
 
   private Outcome perform(ResourceID id, ObservedState seen, Action action) {
+    confirmations.begin(seen, action);
     try {
       actuator.act(seen, action);
       meters.acted(action);
@@ -221,9 +226,9 @@ public final class KvClusterReconciler implements Reconciler<KvCluster> {
       return new Outcome(null, Recovery.succeeded(action));
     } catch (AdminCallException e) {
       meters.refused(e.reason());
+      boolean mayBeStored = confirmations.recordFailure(seen, action, e.isUnanswered());
       RecoveryStatus recovery =
-          Recovery.failed(
-              seen, action, e.reason(), String.valueOf(e.getMessage()), e.isUnanswered());
+          Recovery.failed(seen, action, e.reason(), String.valueOf(e.getMessage()), mayBeStored);
       // The cluster has changed since it was observed, or its survivors restart. Observe again.
       boolean isExpected = e.reason().equals("EPOCH_OLD") || Recovery.isProgressCheck(seen, action);
       return new Outcome(isExpected ? null : e.getMessage(), recovery);

@@ -14,8 +14,8 @@ public final class RecoveryStatus {
   /// What it waits for, or why it was refused.
   public String message = "";
 
-  /// True if a member may have stored the plan without answering. The operator then keeps asking,
-  /// even if other members compute a different plan or find no usable replica.
+  /// True if a member may have stored the plan without the operator learning of it. The operator
+  /// then keeps asking, even if other members compute a different plan or find no usable replica.
   @JsonInclude(JsonInclude.Include.NON_NULL)
   public @Nullable Boolean unanswered;
 

@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A plan that was not carried out matches again whenever the same members are down, if only for a
 /// restart. So a request expires, a refusal ends it, and a new KvCluster ignores the plan that it
-/// was created with. Removing the field cancels the plan. After an unanswered call, the refusals in
-/// [#REFUSALS_AFTER_A_CRASH] do not end the request.
+/// was created with. Removing the field cancels the plan. After a call whose result is unknown, the
+/// refusals in [#REFUSALS_AFTER_A_CRASH] do not end the request.
 public final class Recovery {
   public static final String ADVICE =
       "If the disks of a majority are lost for good, run kv recover in a surviving pod, read its plan, and set spec.recover.planId";
@@ -60,7 +60,7 @@ public final class Recovery {
     }
     // The status gets the plan first, so that its cluster is adopted even if the field is removed.
     Action confirm =
-        seen.status().recovery instanceof RecoveryStatus noted && noted.planId.equals(now.planId)
+        isInStatus(seen, now.planId)
             ? new Action.ConfirmRecovery(now.planId)
             : new Action.Nothing();
     return switch (now.state) {
@@ -76,6 +76,17 @@ public final class Recovery {
                   now.message + adviceOnOldCluster(seen)));
       case Refused, Recovered -> Optional.empty();
     };
+  }
+
+  private static boolean isInStatus(ObservedState seen, String planId) {
+    return seen.status().recovery instanceof RecoveryStatus stored && stored.planId.equals(planId);
+  }
+
+  /// Returns the requested plan if the status does not have it yet. It is not sent before then.
+  public static Optional<String> newPlanId(ObservedState seen) {
+    return Optional.ofNullable(requested(seen))
+        .filter(now -> now.state == RecoveryState.Requested && !isInStatus(seen, now.planId))
+        .map(now -> now.planId);
   }
 
   /// Plans to cancel an unfinished recovery, even one that is only Requested, as it may have begun.
@@ -129,9 +140,13 @@ public final class Recovery {
           recovery.planId,
           "the cluster has a new id, so its backups need a new repository");
     }
-    return recovery.state == RecoveryState.Requested && kv.level() == KvView.Level.WHOLE
-        ? refused(recovery.planId, "every shard is whole, so nothing was changed")
-        : recovery;
+    if (recovery.state != RecoveryState.Requested || kv.level() != KvView.Level.WHOLE) {
+      return recovery;
+    }
+    return isInStatus(seen, recovery.planId)
+        ? refusedWithWarning(
+            recovery.planId, "every shard is whole, so the operator has stopped asking")
+        : refused(recovery.planId, "every shard is whole, so nothing was changed");
   }
 
   private static @Nullable RecoveryStatus requested(ObservedState seen) {
@@ -142,10 +157,10 @@ public final class Recovery {
     }
     if (before != null && before.planId.equals(wanted.planId) && !isSetAgain(seen, before)) {
       return before.state == RecoveryState.Requested && isExpired(seen)
-          ? refused(
+          ? refusedWithWarning(
               before.planId,
-              "no surviving member has confirmed the plan within %d minutes, so the operator has stopped asking. An attempt that has begun may still recover the cluster. %s"
-                  .formatted(REQUEST_TIMEOUT.toMinutes(), howToCancel(before.planId)))
+              "no surviving member has confirmed the plan within %d minutes, so the operator has stopped asking"
+                  .formatted(REQUEST_TIMEOUT.toMinutes()))
           : before;
     }
     return seen.status().observedGeneration == null
@@ -199,9 +214,9 @@ public final class Recovery {
 
   /// Returns `status.recovery` after a failed action, or null if the failure does not change it.
   ///
-  /// @param isUnanswered whether a member may have received the action without answering
+  /// @param mayBeStored whether a member may have stored the plan in this or an earlier call
   public static @Nullable RecoveryStatus failed(
-      ObservedState seen, Action action, String reason, String message, boolean isUnanswered) {
+      ObservedState seen, Action action, String reason, String message, boolean mayBeStored) {
     String why = reason + " from " + message;
     if (action instanceof Action.CancelRecovery(var planId) && NOTHING_TO_CANCEL.contains(reason)) {
       return in(RecoveryState.Refused, planId, "spec.recover was removed; " + why);
@@ -216,20 +231,20 @@ public final class Recovery {
       // A member that is no survivor refuses a plan that the survivors may still carry out.
       return null;
     }
-    if (!isUnanswered && now.unanswered == null) {
+    if (!mayBeStored && now.unanswered == null) {
       return REFUSALS.contains(reason) ? refused(planId, why) : null;
     }
     return REFUSALS.contains(reason) && !REFUSALS_AFTER_A_CRASH.contains(reason)
-        ? refused(
-            planId,
-            "%s. An attempt that got no answer may still recover the cluster. %s"
-                .formatted(why, howToCancel(planId)))
+        ? refusedWithWarning(planId, why)
         : unanswered(planId);
   }
 
-  private static String howToCancel(String planId) {
-    return "To cancel it while it is undecided, run kv recover --cancel %s in a surviving pod"
-        .formatted(planId);
+  /// Ends a request whose plan a member may have stored, and says how to cancel that plan.
+  private static RecoveryStatus refusedWithWarning(String planId, String why) {
+    return refused(
+        planId,
+        "%s. An earlier attempt may still recover the cluster. To cancel it while it is undecided, run kv recover --cancel %s in a surviving pod"
+            .formatted(why, planId));
   }
 
   private static RecoveryStatus unanswered(String planId) {
@@ -237,7 +252,7 @@ public final class Recovery {
         in(
             RecoveryState.Requested,
             planId,
-            "a member has not answered, and may have stored the plan %s, so the operator keeps asking"
+            "a member may have stored the plan %s in an earlier attempt, so the operator keeps asking"
                 .formatted(planId));
     status.unanswered = true;
     return status;

@@ -172,6 +172,74 @@ final class RecoveryTest {
         .contains("may still recover the cluster", "kv recover --cancel");
   }
 
+  @ParameterizedTest
+  @CsvSource({"UNAVAILABLE, true", "UNAVAILABLE, false", "'', true", "'', false"})
+  void aChangedPlanDoesNotEndTheRequestIfTheResultOfACallWasNotRecorded(
+      String failure, boolean isKilled) {
+    stopTwoMembers();
+    world.survivorsWait = true;
+    confirm(World.PLAN);
+    run.looks(2);
+    world.confirmationFailure = failure;
+    world.isConfirmationUnanswered = !failure.isEmpty();
+    if (isKilled) {
+      run.disturb(Disturbance.KILLED);
+    } else {
+      run.look(null, false);
+    }
+    world.confirmationFailure = "PLAN_CHANGED";
+    world.isConfirmationUnanswered = false;
+    requireNoRecovery();
+    assertThat(recovered().getReason()).isEqualTo("Requested");
+    assertThat(recovered().getMessage()).contains("may have stored the plan");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void anUnansweredConfirmationStillCountsWhenItsPlanIsSetAgain(boolean isKilled) {
+    confirmWithoutAnswer("UNAVAILABLE", "MAJORITY_ANSWERS");
+    spec.recover = null;
+    run.looks(1);
+    if (isKilled) {
+      run.disturb(Disturbance.KILLED);
+    }
+    world.confirmationFailure = "PLAN_CHANGED";
+    confirm(World.PLAN);
+    requireNoRecovery();
+    assertThat(recovered().getReason()).isEqualTo("Requested");
+  }
+
+  @Test
+  void aChangedPlanEndsTheRequestIfAllEarlierCallsWereDeclined() {
+    loseDisks(0, 1);
+    confirm(World.PLAN);
+    world.confirmationFailure = "NOT_READY";
+    run.looks(5);
+    world.confirmationFailure = "PLAN_CHANGED";
+    run.looks(2);
+    assertThat(recovered().getReason()).isEqualTo("Refused");
+    assertThat(recovered().getMessage()).doesNotContain("kv recover --cancel");
+  }
+
+  @Test
+  void aWholeClusterEndsTheRequestWithAWarningOnlyIfThePlanMayHaveBeenSent() {
+    confirm("0".repeat(16));
+    run.looks(1);
+    assertThat(recovered().getMessage()).contains("nothing was changed");
+
+    stopTwoMembers();
+    confirm(World.PLAN);
+    world.confirmationFailure = "UNAVAILABLE";
+    world.isConfirmationUnanswered = true;
+    run.looks(3);
+    world.pods.values().forEach(pod -> pod.stuck = null);
+    run.converge();
+    assertThat(recovered().getReason()).isEqualTo("Refused");
+    assertThat(recovered().getMessage())
+        .contains("every shard is whole", "kv recover --cancel")
+        .doesNotContain("nothing was changed");
+  }
+
   @Test
   void aNewResourceIgnoresItsPlan() {
     loseDisks(0, 1);

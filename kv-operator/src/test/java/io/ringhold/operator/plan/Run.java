@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fabric8.kubernetes.api.model.Condition;
 import io.fabric8.kubernetes.api.model.ServiceBuilder;
+import io.ringhold.operator.act.ConfirmationTracker;
 import io.ringhold.operator.api.RecoveryStatus;
 import io.ringhold.operator.observe.KvView;
 import io.ringhold.operator.observe.ObservedState;
@@ -25,6 +26,7 @@ final class Run {
   final List<Action> taken = new ArrayList<>();
 
   Action intended = new Action.Nothing();
+  private ConfirmationTracker confirmations = new ConfirmationTracker();
 
   Run(World world) {
     this.world = world;
@@ -36,6 +38,7 @@ final class Run {
       case KILLED -> {
         look(null, false);
         intended = new Action.Nothing();
+        confirmations = new ConfirmationTracker();
       }
       case REFUSING -> {
         world.refusing = true;
@@ -98,10 +101,12 @@ final class Run {
         instead == null
             ? there
             : new ObservedState(there.now(), there.cluster(), there.kube(), instead);
+    confirmations.observe(seen);
     Plan plan = Planner.next(seen);
     world.applyBackgroundWrites(seen);
     RecoveryStatus answer = null;
     if (!plan.action().isFinal() || plan.action().equals(intended)) {
+      confirmations.begin(seen, plan.action());
       boolean isDone = world.apply(plan.action());
       answer =
           isDone
@@ -111,7 +116,7 @@ final class Run {
                   plan.action(),
                   world.recoveryFailure(plan.action()),
                   "a member",
-                  world.isConfirmationUnanswered);
+                  confirmations.recordFailure(seen, plan.action(), world.isConfirmationUnanswered));
       if (takesAway(seen, plan.action())) {
         taken.add(plan.action());
       }
