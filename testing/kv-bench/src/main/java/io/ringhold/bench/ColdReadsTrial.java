@@ -5,7 +5,6 @@ import io.ringhold.bench.DiskResult.Row;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
 
@@ -131,8 +130,7 @@ final class ColdReadsTrial {
   }
 
   private static Rate median(List<Rate> rounds) {
-    var sorted = rounds.stream().sorted(Comparator.comparingDouble(Rate::perSecond)).toList();
-    return sorted.get(sorted.size() / 2);
+    return PairedRounds.medianRound(rounds, Rate::perSecond);
   }
 
   private void cachedKey() throws InterruptedException, ExecutionException {

@@ -2,6 +2,7 @@ package io.ringhold.bench;
 
 import static com.google.common.math.Quantiles.median;
 
+import java.util.Comparator;
 import java.util.List;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.IntStream;
@@ -9,6 +10,12 @@ import java.util.stream.IntStream;
 /// Compares two series of measurements that were taken in alternating rounds.
 final class PairedRounds {
   private PairedRounds() {}
+
+  /// Returns the round with the median figure, or the lower of the two in the middle.
+  static <T> T medianRound(List<T> rounds, ToDoubleFunction<T> figure) {
+    var sorted = rounds.stream().sorted(Comparator.comparingDouble(figure)).toList();
+    return sorted.get((sorted.size() - 1) / 2);
+  }
 
   /// Returns the median of the rounds' ratios. Each ratio is of two neighbouring measurements, so a
   /// machine whose speed drifts during the run does not distort the result.

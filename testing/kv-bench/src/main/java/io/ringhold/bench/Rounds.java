@@ -4,7 +4,6 @@ import io.ringhold.client.IndeterminateException;
 import io.ringhold.client.UnavailableException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -189,9 +188,7 @@ record Rounds(
 
   /// Returns the run with the median throughput, but with the error count summed over all runs.
   static Figures median(List<Figures> runs) {
-    var sorted =
-        runs.stream().sorted(Comparator.comparingDouble(Figures::operationsPerSecond)).toList();
-    Figures median = sorted.get((sorted.size() - 1) / 2);
+    Figures median = PairedRounds.medianRound(runs, Figures::operationsPerSecond);
     return new Figures(
         median.operationsPerSecond(),
         median.p50Micros(),
