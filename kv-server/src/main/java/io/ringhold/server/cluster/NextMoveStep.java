@@ -61,8 +61,8 @@ public sealed interface NextMoveStep {
     /// @param changing whether a change of the voters is under way
     /// @param inReach the followers that answer their leader and are not far behind
     /// @param bytes the size of one replica; empty while the shard has keys that a split gave away
-    /// @param fence no request of a lower epoch can still change the voters. It is 0 while a
-    ///   replica joins, and empty from an older build
+    /// @param fence the lowest epoch whose requests can still change the voters. It is 0 while a
+    ///   replica joins, and empty if the leader runs an older build
     record Led(
         String leader,
         List<String> voters,

@@ -44,7 +44,7 @@ final class ConfirmationStore {
       end(
           held.planId(),
           held.storedAt().equals(Instant.EPOCH)
-              ? "its time was not stored (by an older version, or in a crash while another plan replaced it)"
+              ? "its age is unknown, so it counts as expired. An older version stored it, or the node crashed while it stored another plan"
               : "it was not carried out within %d minutes"
                   .formatted(Confirmation.LIFETIME.toMinutes()));
     }

@@ -11,8 +11,8 @@ public sealed interface GroupReport {
   /// @param changing whether a change of the voters is under way or not yet committed
   /// @param inReach followers that answer at once and have nearly caught up
   /// @param bytes see [io.ringhold.server.shard.ShardMachine#bytes]
-  /// @param fence no request of a lower epoch can still change the voters. It is 0 while a replica
-  ///   joins, and empty from an older build
+  /// @param fence the lowest epoch whose requests can still change the voters. It is 0 while a
+  ///   replica joins, and empty if the leader runs an older build
   record Confirmed(
       List<String> voters,
       boolean changing,

@@ -187,8 +187,9 @@ public final class RaftMemberView implements LeadershipView {
       long logStart = division.getRaftLog().getStartIndex();
       var followers = ReplicaReport.PeerProgress.of(division.getInfo());
       List<String> voters = RaftVoters.peerIds(conf);
-      // A replica that catches up to become a voter may do so for an order older than the fence. A
-      // node that has just stepped down lists no followers, so it cannot rule that out.
+      // A follower that is not a voter is being added, possibly by a request that was accepted
+      // before the fence was raised. The fence is reported as 0 until that has ended. A node that
+      // has just stepped down lists no followers, so it reports 0 too.
       boolean mayAdd =
           followers.stream().anyMatch(peer -> !voters.contains(peer.peerId()))
               || !division.getInfo().isLeader();
