@@ -102,7 +102,7 @@ public enum Defect {
   BLOCKED_LEADER_STAYS(
       "raft/leadership/LeaderFitness.java", "pollsWithoutServing >= POLLS_UNTIL_STUCK", "false"),
   ACCEPTS_DURING_TLS_RELOAD(
-      "edge/connections/WebPorts.java", "setAutoRead(accepts)", "setAutoRead(true)"),
+      "edge/connections/WebPorts.java", "setPaused(!accepts)", "setPaused(false)"),
   SUPERSEDED_DISK_VOTES(
       "recovery/SupersededCheck.java", "RecoveredCluster.supersedes(heard, own)", "false"),
   CRASH_AT_EACH_RECOVERY_STEP(

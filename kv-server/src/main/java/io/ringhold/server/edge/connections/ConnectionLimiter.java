@@ -9,12 +9,9 @@ import io.netty.channel.Channel;
 import jakarta.inject.Singleton;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
-import java.util.Collections;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// Limits the connections to the gRPC, HTTP and management ports of a node with certificates.
@@ -57,8 +54,9 @@ public class ConnectionLimiter {
 
   private synchronized void closed(Ends ends, PreLoginThrottle throttle) {
     for (Pool pool : List.of(withoutLogin, loggedIn)) {
-      pool.open.computeIfPresent(
-          ends, (_, known) -> known.throttle().equals(throttle) ? null : known);
+      if (pool.open.get(ends) instanceof Owned known && known.throttle().equals(throttle)) {
+        pool.remove(known);
+      }
     }
   }
 
@@ -84,8 +82,9 @@ public class ConnectionLimiter {
   }
 
   private synchronized void logIn(Ends ends, String user) {
-    Owned before = withoutLogin.open.remove(ends);
+    Owned before = withoutLogin.open.get(ends);
     if (before != null) {
+      withoutLogin.remove(before);
       before.throttle().used();
       loggedIn.add(new Owned(ends, user, before.throttle()));
     }
@@ -93,6 +92,8 @@ public class ConnectionLimiter {
 
   private static final class Pool {
     final Map<Ends, Owned> open = new ConcurrentHashMap<>();
+    private final EvictionQueue<Owned> queue =
+        new EvictionQueue<>(one -> one.throttle().usedAtNanos());
     private final long limit;
     private final Counter evicted;
 
@@ -110,16 +111,23 @@ public class ConnectionLimiter {
     }
 
     void add(Owned added) {
+      // A connection with the same ends has been closed, although its listener has not run yet.
+      if (open.get(added.ends()) instanceof Owned closed) {
+        remove(closed);
+      }
       if (open.size() >= limit) {
-        var byOwner = open.values().stream().collect(Collectors.groupingBy(Owned::owner));
-        List<Owned> most = Collections.max(byOwner.values(), Comparator.comparingInt(List::size));
-        Owned oldest =
-            Collections.min(most, Comparator.comparingLong(one -> one.throttle().usedAtNanos()));
-        open.remove(oldest.ends());
+        Owned oldest = queue.next();
+        remove(oldest);
         oldest.throttle().close();
         evicted.increment();
       }
       open.put(added.ends(), added);
+      queue.add(added, added.owner());
+    }
+
+    void remove(Owned removed) {
+      open.remove(removed.ends());
+      queue.remove(removed);
     }
   }
 }

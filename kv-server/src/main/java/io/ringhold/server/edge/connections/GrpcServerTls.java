@@ -11,10 +11,14 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.util.AsciiString;
 import io.quarkus.grpc.api.ServerBuilderCustomizer;
 import io.quarkus.grpc.runtime.config.GrpcServerConfiguration;
+import io.quarkus.runtime.StartupEvent;
 import io.ringhold.server.tls.Certificates;
+import io.vertx.core.Vertx;
 import io.vertx.grpc.VertxServerBuilder;
 import jakarta.enterprise.context.ApplicationScoped;
+import jakarta.enterprise.event.Observes;
 import java.util.Optional;
+import org.eclipse.microprofile.config.inject.ConfigProperty;
 
 /// Sets up TLS on the gRPC port if the node has certificates. Client certificates are optional: the
 /// caller is authenticated on each call.
@@ -40,6 +44,15 @@ public class GrpcServerTls implements ServerBuilderCustomizer<VertxServerBuilder
         .baseUnit("seconds")
         .description("When the node's certificate or its authority expires.")
         .register(registry);
+  }
+
+  void start(
+      @Observes StartupEvent event,
+      Vertx vertx,
+      @ConfigProperty(name = "quarkus.grpc.server.port") int port) {
+    if (certificates.isPresent()) {
+      ListeningSockets.whenOpen(vertx, port, AcceptThrottle::addTo);
+    }
   }
 
   @Override

@@ -36,7 +36,7 @@ class WebPorts {
   private final Event<CertificateUpdatedEvent> updates;
   private final VertxInternal vertx;
   private final SingleThreadEventLoop acceptor;
-  private final List<Channel> listening = new ArrayList<>();
+  private final List<AcceptThrottle> throttles = new ArrayList<>();
 
   WebPorts(ConnectionLimiter connections, Event<CertificateUpdatedEvent> updates, Vertx vertx) {
     this.updates = updates;
@@ -60,7 +60,7 @@ class WebPorts {
 
   private void limit(Channel socket) {
     socket.pipeline().addFirst(new Counting());
-    listening.add(socket);
+    throttles.add(AcceptThrottle.addTo(socket));
   }
 
   /// Loads renewed certificates. Vert.x 4.5 drops connections that it accepts meanwhile, so
@@ -79,7 +79,7 @@ class WebPorts {
   }
 
   private void accept(boolean accepts) {
-    listening.forEach(socket -> socket.config().setAutoRead(accepts));
+    throttles.forEach(throttle -> throttle.setPaused(!accepts));
   }
 
   private final class Counting extends ChannelInboundHandlerAdapter {
