@@ -7,8 +7,9 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 /// Netty handler that stops a listening socket from accepting faster than the event loops set up
 /// the new connections. Further connections wait in the kernel's backlog.
 ///
-/// Accepting is much cheaper than setting up TLS and HTTP/2. Without this handler, a flood would
-/// hold any number of sockets, and queue its work ahead of the answers to other clients.
+/// Accepting is much cheaper than building a connection's pipeline. Without this handler, a flood
+/// would hold any number of sockets, and queue its work ahead of the answers to other clients. It
+/// does not wait for handshakes, as idle connections could then block the port.
 ///
 /// Its methods must run on the thread that accepts connections.
 final class AcceptThrottle extends ChannelInboundHandlerAdapter {
@@ -31,7 +32,7 @@ final class AcceptThrottle extends ChannelInboundHandlerAdapter {
     return throttle;
   }
 
-  /// Stops accepting until it is called with false, however few connections are pending.
+  /// Pauses or resumes the socket. While paused, it accepts no connection at all.
   void setPaused(boolean isPaused) {
     this.isPaused = isPaused;
     update();

@@ -111,7 +111,8 @@ public class ConnectionLimiter {
     }
 
     void add(Owned added) {
-      // A connection with the same ends has been closed, although its listener has not run yet.
+      // If these ends are still listed, they belong to an earlier connection whose close has not
+      // been reported yet.
       if (open.get(added.ends()) instanceof Owned closed) {
         remove(closed);
       }

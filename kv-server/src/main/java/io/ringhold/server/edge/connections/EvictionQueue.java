@@ -14,7 +14,8 @@ import java.util.function.ToLongFunction;
 /// Chooses the connection to evict: the least recently used one of the owners who have the most.
 ///
 /// A flood causes one eviction for each new connection, on the threads that serve all clients. So
-/// the connections are kept sorted, and none of the operations scans them. It is not thread-safe.
+/// the connections are kept sorted, and a choice visits only those that were used meanwhile. It is
+/// not thread-safe.
 final class EvictionQueue<T> {
   /// @param usedAtNanos the connection's last use when this entry was made
   /// @param sequence orders the entries that have the same time
@@ -27,7 +28,7 @@ final class EvictionQueue<T> {
   private final Map<T, Entry<T>> entries = new HashMap<>();
   private final Map<String, NavigableSet<Entry<T>>> byOwner = new HashMap<>();
 
-  /// The values of [#byOwner], in the order in which they lose a connection.
+  /// The values of [#byOwner], beginning with that of the owner who loses the next connection.
   private final NavigableSet<NavigableSet<Entry<T>>> largestFirst =
       new TreeSet<>(
           comparingInt((NavigableSet<Entry<T>> owned) -> -owned.size())
@@ -57,8 +58,9 @@ final class EvictionQueue<T> {
 
   /// Returns the connection to evict, without removing it. The queue must not be empty.
   T next() {
-    // Calls do not update the queue, so that they need no lock. Instead, a connection that was used
-    // is sorted again when it comes first. The loop is bounded, as all may be in constant use.
+    // Clients' requests do not update the queue, so that they need no lock. Instead, a connection
+    // that was used is sorted again when it comes first. The loop is bounded, because all
+    // connections may be in constant use.
     Entry<T> first = largestFirst.first().first();
     for (int left = entries.size(); left > 0 && wasUsedSince(first); left--) {
       add(first.connection(), first.owner());
