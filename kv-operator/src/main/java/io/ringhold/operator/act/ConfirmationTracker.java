@@ -10,8 +10,8 @@ import java.util.concurrent.ConcurrentHashMap;
 /// Tracks whether a member may have stored the plan of a recovery without the status showing it.
 ///
 /// The status alone cannot tell, because the operator can stop during a call, or fail to write the
-/// result. So a plan counts as not stored only if this process was the first to see it in
-/// `spec.recover`, and every call that sent it has certainly had no effect.
+/// result. So a plan counts as not stored only if this process saw it before the status had it, and
+/// every call that sent it has certainly had no effect.
 public final class ConfirmationTracker {
   private record Key(ResourceID cluster, String planId) {
     Key(ObservedState seen, String planId) {
@@ -19,10 +19,10 @@ public final class ConfirmationTracker {
     }
   }
 
-  /// For each plan that this process was the first to see, the calls that may have had an effect.
+  /// For each plan that was new to this process, the number of calls that may have had an effect.
   private final Map<Key, Integer> calls = new ConcurrentHashMap<>();
 
-  /// Must be called in each round that can write the status.
+  /// Must be called in each round that can write the status, as a plan is new only until then.
   public void observe(ObservedState seen) {
     Recovery.newPlanId(seen).ifPresent(planId -> calls.putIfAbsent(new Key(seen, planId), 0));
   }

@@ -37,7 +37,7 @@ public final class Recovery {
           "REPLAY_FAILED",
           "UNIMPLEMENTED");
 
-  /// The refusals that do not end a request after an unanswered call. If a survivor has stored the
+  /// The refusals that do not end a request whose plan may be stored. If a survivor has stored the
   /// plan and crashed, the others count it as lost. They then compute another plan, or none.
   private static final Set<String> REFUSALS_AFTER_A_CRASH = Set.of("PLAN_CHANGED", "NO_COPY");
 
@@ -82,7 +82,7 @@ public final class Recovery {
     return seen.status().recovery instanceof RecoveryStatus stored && stored.planId.equals(planId);
   }
 
-  /// Returns the requested plan if the status does not have it yet. It is not sent before then.
+  /// Returns the requested plan if the status does not have it yet, and so it cannot be sent yet.
   public static Optional<String> newPlanId(ObservedState seen) {
     return Optional.ofNullable(requested(seen))
         .filter(now -> now.state == RecoveryState.Requested && !isInStatus(seen, now.planId))

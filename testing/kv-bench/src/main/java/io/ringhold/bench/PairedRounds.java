@@ -11,7 +11,7 @@ import java.util.stream.IntStream;
 final class PairedRounds {
   private PairedRounds() {}
 
-  /// Returns the round with the median figure, or the lower of the two in the middle.
+  /// Returns the round with the median figure. For an even count, that is the lower middle one.
   static <T> T medianRound(List<T> rounds, ToDoubleFunction<T> figure) {
     var sorted = rounds.stream().sorted(Comparator.comparingDouble(figure)).toList();
     return sorted.get((sorted.size() - 1) / 2);
