@@ -321,7 +321,12 @@ final class ClusterE2E {
   @Order(12)
   void aMemberIsInMaintenance() {
     cluster.beginChecking(SEED + 10);
-    String name = TestCluster.NAME + "-1";
+    // Each member leads one shard, so the one with the most leaderships also leads the meta group.
+    String name =
+        cluster.status().members.stream()
+            .max(Comparator.comparingInt(member -> member.leaders))
+            .orElseThrow()
+            .name;
     cluster.edit(c -> c.getSpec().maintenance = List.of(name));
     cluster.await(
         "spec.maintenance, until the member leads nothing and is not ready",

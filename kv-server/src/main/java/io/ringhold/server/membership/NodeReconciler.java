@@ -189,12 +189,10 @@ public final class NodeReconciler implements AutoCloseable {
 
   private static Map<Integer, List<String>> preferredLeaders(ClusterState state) {
     Map<Integer, List<String>> preferred = new HashMap<>();
-    for (int shard = 0; shard < state.shards(); shard++) {
+    for (var group : PreferredLeaders.ofAll(state).entrySet()) {
       preferred.put(
-          shard,
-          PreferredLeaders.of(state, shard).stream()
-              .map(store -> RaftIds.peerId(state, store))
-              .toList());
+          group.getKey(),
+          group.getValue().stream().map(store -> RaftIds.peerId(state, store)).toList());
     }
     return preferred;
   }

@@ -25,6 +25,15 @@ class PreferredLeadersTest {
   }
 
   @Test
+  void theMetaGroupHasPreferredLeadersOnlyWhileOneOfItsVotersIsInMaintenance() {
+    assertThat(PreferredLeaders.ofAll(FOUR)).containsEntry(ClusterState.META, List.of());
+    assertThat(PreferredLeaders.ofAll(inMaintenance(FOUR, "d")))
+        .containsEntry(ClusterState.META, List.of());
+    assertThat(PreferredLeaders.ofAll(inMaintenance(FOUR, "b")))
+        .containsEntry(ClusterState.META, List.of(disk("a"), disk("c")));
+  }
+
+  @Test
   void theShardsOfANodeThatGetsReplicasAreNotPiledOnAnother() {
     assertThat(PreferredLeaders.of(MOVING_TO_D, 1)).isEmpty();
     assertThat(PreferredLeaders.of(MOVING_TO_D, 0)).containsExactly(disk("a"));
