@@ -57,7 +57,14 @@ public enum Feature {
 
   /// The shard that decides a transaction commits in one entry, transactions have ranges and any
   /// number of edits, and clients queue for contested keys. Older builds know none of this.
-  ANCHOR_COMMITS_LAST(12);
+  ANCHOR_COMMITS_LAST(12),
+
+  /// Shards store the answers to requests with an idempotency key as rows. Older builds cannot read
+  /// the log entries that ask for it.
+  IDEMPOTENCY_KEYS(13),
+
+  /// One pinned read view serves several snapshots. Older builds would pin it for only one of them.
+  SHARED_SNAPSHOTS(13);
 
   private final int level;
 

@@ -30,7 +30,9 @@ class FeatureTest {
             "12 COUNTED_CHECKS",
             "12 SINGLE_SHARD_READS",
             "12 KEYSPACE_HISTORY",
-            "12 ANCHOR_COMMITS_LAST");
+            "12 ANCHOR_COMMITS_LAST",
+            "13 IDEMPOTENCY_KEYS",
+            "13 SHARED_SNAPSHOTS");
   }
 
   @Test

@@ -27,7 +27,7 @@ class RollingUpgradeIT {
   private static final String NEWER = "99.0.0";
 
   /// What this build understands.
-  private static final int LEVEL = 12;
+  private static final int LEVEL = 13;
 
   @RegisterExtension final Clusters clusters = new Clusters();
 
