@@ -109,10 +109,10 @@ record Cursor(
       // The cursor of an older node ends after the rows, or after the bits of the notices.
       long undecided = in.available() > 0 ? in.readLong() : 0;
       IsolationState isolation = isolation(in, position);
-      if (call.snapshot() != (isolation instanceof IsolationState.Snapshot)) {
+      if (call.demandsSnapshot() != (isolation instanceof IsolationState.Snapshot)) {
         throw SqlException.invalid(
             "the cursor is from a call %s a snapshot; nothing was read. Ask for one with all calls of a statement, or with none"
-                .formatted(call.snapshot() ? "without" : "with"));
+                .formatted(call.demandsSnapshot() ? "without" : "with"));
       }
       return new Cursor(position, returned, kept, undecided, isolation);
     } catch (IOException | IllegalArgumentException | JsonText.InvalidException _) {

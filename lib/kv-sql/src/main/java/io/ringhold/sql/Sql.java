@@ -4,6 +4,7 @@ import io.ringhold.json.JsonText;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /// Runs an SQL statement. Call it again with the cursor of a result, until that is empty.
 ///
@@ -13,14 +14,19 @@ import java.util.function.Function;
 public final class Sql {
   /// @param parameters one for each `?`
   /// @param cursor empty for the first call
-  /// @param snapshot whether all calls of this SELECT read one snapshot
-  public record Call(String statement, List<Value> parameters, String cursor, boolean snapshot) {
+  /// @param snapshot true demands a snapshot, false declines one, and null asks for the default
+  public record Call(
+      String statement, List<Value> parameters, String cursor, @Nullable Boolean snapshot) {
     public Call(String statement, List<Value> parameters, String cursor) {
-      this(statement, parameters, cursor, false);
+      this(statement, parameters, cursor, null);
     }
 
     public Call withCursor(String other) {
       return new Call(statement, parameters, other, snapshot);
+    }
+
+    boolean demandsSnapshot() {
+      return Boolean.TRUE.equals(snapshot);
     }
   }
 
@@ -62,14 +68,14 @@ public final class Sql {
       throws InterruptedException {
     Statement statement =
         new Parser(System.currentTimeMillis(), call.parameters(), budget).parse(call.statement());
-    if (call.snapshot()
+    if (call.demandsSnapshot()
         && !(statement instanceof Statement.Select || statement instanceof Statement.Explain)) {
       throw SqlException.invalid(
           "only a SELECT can read a snapshot; nothing was changed. Send this statement without asking for one");
     }
     Cursor cursor = Cursor.decode(call);
     SqlStore store = keyspaces.apply(statement.keyspace());
-    if (call.snapshot()) {
+    if (call.demandsSnapshot()) {
       store.readSnapshot(snapshotOf(cursor));
     }
     var rowNotices = new RowNotices(statement, cursor.undecided());
@@ -97,7 +103,7 @@ public final class Sql {
       if (next == null) {
         notices.addAll(hasRead ? rowNotices.all() : List.of());
         notices.addAll(StatementNotices.of(statement, hasRead));
-      } else if (call.snapshot()) {
+      } else if (call.demandsSnapshot()) {
         next = next.withIsolation(new IsolationState.Snapshot(store.snapshot()));
       }
       return new Result(
@@ -107,7 +113,7 @@ public final class Sql {
           result.changed(),
           next == null ? "" : next.encode(call),
           notices,
-          call.snapshot());
+          call.demandsSnapshot());
     } catch (JsonText.InvalidException e) {
       throw SqlException.invalid(String.valueOf(e.getMessage()));
     }
