@@ -2110,14 +2110,17 @@ func (x *DeleteManyRequest) GetFence() *Fence {
 	return nil
 }
 
-// The fields mean what those of ScanRequest do.
+// The fields mean what those of ScanRequest do, but a linearizable count of a STRONG keyspace takes a snapshot without being asked.
 type CountRequest struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Keyspace      string                 `protobuf:"bytes,1,opt,name=keyspace,proto3" json:"keyspace,omitempty"`
-	Start         []byte                 `protobuf:"bytes,2,opt,name=start,proto3" json:"start,omitempty"`
-	End           []byte                 `protobuf:"bytes,3,opt,name=end,proto3" json:"end,omitempty"`
-	Level         *ReadLevel             `protobuf:"bytes,4,opt,name=level,proto3" json:"level,omitempty"`
-	Snapshot      *string                `protobuf:"bytes,5,opt,name=snapshot,proto3,oneof" json:"snapshot,omitempty"`
+	state    protoimpl.MessageState `protogen:"open.v1"`
+	Keyspace string                 `protobuf:"bytes,1,opt,name=keyspace,proto3" json:"keyspace,omitempty"`
+	Start    []byte                 `protobuf:"bytes,2,opt,name=start,proto3" json:"start,omitempty"`
+	End      []byte                 `protobuf:"bytes,3,opt,name=end,proto3" json:"end,omitempty"`
+	Level    *ReadLevel             `protobuf:"bytes,4,opt,name=level,proto3" json:"level,omitempty"`
+	// To continue a count, send the snapshot of its last step.
+	Snapshot *string `protobuf:"bytes,5,opt,name=snapshot,proto3,oneof" json:"snapshot,omitempty"`
+	// Declines the snapshot that a count takes if `snapshot` is not set.
+	NoSnapshot    bool `protobuf:"varint,6,opt,name=no_snapshot,json=noSnapshot,proto3" json:"no_snapshot,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2185,6 +2188,13 @@ func (x *CountRequest) GetSnapshot() string {
 		return *x.Snapshot
 	}
 	return ""
+}
+
+func (x *CountRequest) GetNoSnapshot() bool {
+	if x != nil {
+		return x.NoSnapshot
+	}
+	return false
 }
 
 type DeleteRangeRequest struct {
@@ -2425,8 +2435,8 @@ type SqlRequest struct {
 	Cursor string `protobuf:"bytes,2,opt,name=cursor,proto3" json:"cursor,omitempty"`
 	// Send one value for each ? in the statement, in their order. A node that does not know them refuses the ?.
 	Parameters []*SqlValue `protobuf:"bytes,3,rep,name=parameters,proto3" json:"parameters,omitempty"`
-	// A SELECT reads one snapshot in all its calls. Send it with each of them.
-	Snapshot bool `protobuf:"varint,4,opt,name=snapshot,proto3" json:"snapshot,omitempty"`
+	// Whether a SELECT reads one snapshot in all its calls. If it is not set, those that aggregate, group or sort a STRONG keyspace do.
+	Snapshot *bool `protobuf:"varint,4,opt,name=snapshot,proto3,oneof" json:"snapshot,omitempty"`
 	// Ends the snapshot of the cursor, and reads nothing. Add it to the next call of a SELECT that you leave early.
 	// An older node ignores it, and answers that call.
 	EndSnapshot   bool `protobuf:"varint,5,opt,name=end_snapshot,json=endSnapshot,proto3" json:"end_snapshot,omitempty"`
@@ -2486,8 +2496,8 @@ func (x *SqlRequest) GetParameters() []*SqlValue {
 }
 
 func (x *SqlRequest) GetSnapshot() bool {
-	if x != nil {
-		return x.Snapshot
+	if x != nil && x.Snapshot != nil {
+		return *x.Snapshot
 	}
 	return false
 }
@@ -2511,7 +2521,7 @@ type SqlResponse struct {
 	Cursor string `protobuf:"bytes,5,opt,name=cursor,proto3" json:"cursor,omitempty"`
 	// The notices tell people of likely mistakes, such as a column that no row has. Only the last response has them.
 	Notices []string `protobuf:"bytes,6,rep,name=notices,proto3" json:"notices,omitempty"`
-	// The rows are from a snapshot. An older node ignores the request for one, and leaves this false.
+	// The rows are from a snapshot.
 	Snapshot      bool `protobuf:"varint,7,opt,name=snapshot,proto3" json:"snapshot,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -5149,13 +5159,15 @@ const file_ringhold_v1_kv_proto_rawDesc = "" +
 	"\bkeyspace\x18\x01 \x01(\tR\bkeyspace\x12\x12\n" +
 	"\x04keys\x18\x02 \x03(\fR\x04keys\x128\n" +
 	"\bidentity\x18\x03 \x01(\v2\x1c.ringhold.v1.RequestIdentityR\bidentity\x12(\n" +
-	"\x05fence\x18\x04 \x01(\v2\x12.ringhold.v1.FenceR\x05fence\"\xae\x01\n" +
+	"\x05fence\x18\x04 \x01(\v2\x12.ringhold.v1.FenceR\x05fence\"\xcf\x01\n" +
 	"\fCountRequest\x12\x1a\n" +
 	"\bkeyspace\x18\x01 \x01(\tR\bkeyspace\x12\x14\n" +
 	"\x05start\x18\x02 \x01(\fR\x05start\x12\x10\n" +
 	"\x03end\x18\x03 \x01(\fR\x03end\x12,\n" +
 	"\x05level\x18\x04 \x01(\v2\x16.ringhold.v1.ReadLevelR\x05level\x12\x1f\n" +
-	"\bsnapshot\x18\x05 \x01(\tH\x00R\bsnapshot\x88\x01\x01B\v\n" +
+	"\bsnapshot\x18\x05 \x01(\tH\x00R\bsnapshot\x88\x01\x01\x12\x1f\n" +
+	"\vno_snapshot\x18\x06 \x01(\bR\n" +
+	"noSnapshotB\v\n" +
 	"\t_snapshot\"j\n" +
 	"\x12DeleteRangeRequest\x12\x1a\n" +
 	"\bkeyspace\x18\x01 \x01(\tR\bkeyspace\x12\x14\n" +
@@ -5191,16 +5203,17 @@ const file_ringhold_v1_kv_proto_rawDesc = "" +
 	"\x04edit\x18\a \x01(\v2\x19.ringhold.v1.EditResponseH\x00R\x04edit\x12,\n" +
 	"\x03txn\x18\b \x01(\v2\x18.ringhold.v1.TxnResponseH\x00R\x03txnB\n" +
 	"\n" +
-	"\bresponse\"\xb8\x01\n" +
+	"\bresponse\"\xca\x01\n" +
 	"\n" +
 	"SqlRequest\x12\x1c\n" +
 	"\tstatement\x18\x01 \x01(\tR\tstatement\x12\x16\n" +
 	"\x06cursor\x18\x02 \x01(\tR\x06cursor\x125\n" +
 	"\n" +
 	"parameters\x18\x03 \x03(\v2\x15.ringhold.v1.SqlValueR\n" +
-	"parameters\x12\x1a\n" +
-	"\bsnapshot\x18\x04 \x01(\bR\bsnapshot\x12!\n" +
-	"\fend_snapshot\x18\x05 \x01(\bR\vendSnapshot\"\x8b\x02\n" +
+	"parameters\x12\x1f\n" +
+	"\bsnapshot\x18\x04 \x01(\bH\x00R\bsnapshot\x88\x01\x01\x12!\n" +
+	"\fend_snapshot\x18\x05 \x01(\bR\vendSnapshotB\v\n" +
+	"\t_snapshot\"\x8b\x02\n" +
 	"\vSqlResponse\x12\x18\n" +
 	"\acolumns\x18\x01 \x03(\tR\acolumns\x120\n" +
 	"\x04rows\x18\x02 \x03(\v2\x1c.ringhold.v1.SqlResponse.RowR\x04rows\x12\x12\n" +
@@ -5567,6 +5580,7 @@ func file_ringhold_v1_kv_proto_init() {
 	}
 	file_ringhold_v1_kv_proto_msgTypes[26].OneofWrappers = []any{}
 	file_ringhold_v1_kv_proto_msgTypes[28].OneofWrappers = []any{}
+	file_ringhold_v1_kv_proto_msgTypes[31].OneofWrappers = []any{}
 	file_ringhold_v1_kv_proto_msgTypes[33].OneofWrappers = []any{
 		(*SqlValue_Flag)(nil),
 		(*SqlValue_Integer)(nil),

@@ -409,18 +409,20 @@ class DeleteManyRequest(_message.Message):
     def __init__(self, keyspace: _Optional[str] = ..., keys: _Optional[_Iterable[bytes]] = ..., identity: _Optional[_Union[RequestIdentity, _Mapping]] = ..., fence: _Optional[_Union[Fence, _Mapping]] = ...) -> None: ...
 
 class CountRequest(_message.Message):
-    __slots__ = ("keyspace", "start", "end", "level", "snapshot")
+    __slots__ = ("keyspace", "start", "end", "level", "snapshot", "no_snapshot")
     KEYSPACE_FIELD_NUMBER: _ClassVar[int]
     START_FIELD_NUMBER: _ClassVar[int]
     END_FIELD_NUMBER: _ClassVar[int]
     LEVEL_FIELD_NUMBER: _ClassVar[int]
     SNAPSHOT_FIELD_NUMBER: _ClassVar[int]
+    NO_SNAPSHOT_FIELD_NUMBER: _ClassVar[int]
     keyspace: str
     start: bytes
     end: bytes
     level: ReadLevel
     snapshot: str
-    def __init__(self, keyspace: _Optional[str] = ..., start: _Optional[bytes] = ..., end: _Optional[bytes] = ..., level: _Optional[_Union[ReadLevel, _Mapping]] = ..., snapshot: _Optional[str] = ...) -> None: ...
+    no_snapshot: bool
+    def __init__(self, keyspace: _Optional[str] = ..., start: _Optional[bytes] = ..., end: _Optional[bytes] = ..., level: _Optional[_Union[ReadLevel, _Mapping]] = ..., snapshot: _Optional[str] = ..., no_snapshot: _Optional[bool] = ...) -> None: ...
 
 class DeleteRangeRequest(_message.Message):
     __slots__ = ("keyspace", "start", "end", "all")

@@ -2,6 +2,7 @@ package io.ringhold.server.request;
 
 import static io.ringhold.server.failure.BlockingTask.await;
 
+import io.ringhold.available.Mode;
 import io.ringhold.available.OperationContract;
 import io.ringhold.bytes.Bytes;
 import io.ringhold.bytes.KeyRange;
@@ -179,6 +180,14 @@ public record Requests(
       }
     }
     return scan;
+  }
+
+  /// Returns the `snapshot` with which a request that sums up many keys begins unless its caller
+  /// declines: empty for a new one, or null if the keyspace's mode or the level rules one out.
+  public @Nullable String defaultSnapshot(Caller caller, String name, @Nullable ReadLevel level)
+      throws InterruptedException {
+    boolean isLinearizable = level == null || level instanceof ReadLevel.Linearizable;
+    return isLinearizable && keyspaces.named(caller, name).mode() == Mode.STRONG ? "" : null;
   }
 
   /// Releases a snapshot, given its token from a [PagedScan.Page]. An empty token is ignored.

@@ -47,6 +47,7 @@ import io.ringhold.server.edge.load.MessageBatcher;
 import io.ringhold.server.edge.load.OverloadMonitor;
 import io.ringhold.server.node.NodeHolder;
 import io.ringhold.server.node.ServingNode;
+import io.ringhold.server.request.Caller;
 import io.ringhold.server.request.PagedScan;
 import io.ringhold.server.request.Requests;
 import io.ringhold.server.request.Result;
@@ -229,15 +230,19 @@ public class KeyValueService implements BindableService, KvGrpc.AsyncService {
     return ResponseMapper.batch(done.orThrow());
   }
 
-  private static RangeStep count(ServingNode node, CountRequest range) {
+  private static RangeStep count(ServingNode node, CountRequest range) throws InterruptedException {
     var start = bytes(range.getStart());
     var end = bytes(range.getEnd());
     var level = RequestReader.askedLevel(range.getLevel());
-    String snapshot = range.hasSnapshot() ? range.getSnapshot() : null;
+    Caller caller = CallRunner.caller();
+    String snapshot =
+        range.hasSnapshot()
+            ? range.getSnapshot()
+            : range.getNoSnapshot()
+                ? null
+                : node.requests().defaultSnapshot(caller, range.getKeyspace(), level);
     return ResponseMapper.step(
-        node.requests()
-            .count(CallRunner.caller(), range.getKeyspace(), start, end, level, snapshot)
-            .orThrow());
+        node.requests().count(caller, range.getKeyspace(), start, end, level, snapshot).orThrow());
   }
 
   private static RangeStep deleteRange(ServingNode node, DeleteRangeRequest range) {
