@@ -77,6 +77,7 @@ class SecuredNode:
         ports = {f"{kind}_PORT": self.port + 100 * i for i, kind in enumerate(("GRPC", "RAFT", "HTTP", "MANAGEMENT"))}
         settings = {"HOST": "127.0.0.1", "DATA_DIR": self.directory / "data", "TLS_DIR": self.directory, **ports}
         env = environment({f"RINGHOLD_{name}": value for name, value in settings.items()})
+        subprocess.run([KV.parent / "kv-server/init"], env=env, check=True)
         # `kv local` has no TLS.
         command = ["java", "@../../server.jvm", "-XX:AOTCache=server.aot", "-jar", "quarkus-run.jar"]
         with subprocess.Popen(command, cwd=KV.parent / "kv-server/target/quarkus-app", env=env) as node:

@@ -14,10 +14,10 @@ COPY --chmod=755 kv-server/target/quarkus-app/lib /opt/ringhold/server/lib
 COPY --chmod=755 kv-server/target/quarkus-app/quarkus /opt/ringhold/server/quarkus
 COPY --chmod=755 kv-cli/target/lib /opt/ringhold/cli/lib
 COPY --chmod=755 kv-server/target/quarkus-app/app /opt/ringhold/server/app
-COPY --chmod=755 kv-server/target/quarkus-app/quarkus-run.jar /opt/ringhold/server/
+COPY --chmod=755 kv-server/target/quarkus-app/quarkus-run.jar kv-server/init /opt/ringhold/server/
 COPY --chmod=755 kv-cli/target/kv-cli.jar kv-cli/backup.jvm /opt/ringhold/cli/
 COPY --chmod=755 kv-server/server.jvm deploy/images/kv-server/pod.jvm deploy/images/dns.security /opt/ringhold/
-COPY --chmod=755 deploy/images/kv-server/kv /usr/local/bin/kv
+COPY --chmod=755 deploy/images/kv-server/kv deploy/images/kv-server/kv-server /usr/local/bin/
 
 # A user that the platform assigns is in group 0.
 RUN cd /opt/ringhold && grep -hv '^-Xmx' server.jvm pod.jvm >server.args && rm server.jvm pod.jvm && \
@@ -28,8 +28,9 @@ RUN --mount=type=bind,source=deploy/images/kv-server/train,target=/train \
     --mount=type=bind,source=kv-server/train,target=/train-server sh /train
 
 ENV RINGHOLD_DATA_DIR=/data/ringhold
+# Nobody reaches the loopback of a container. So a node without certificates refuses to start, and says how to open it.
+ENV RINGHOLD_HOST=0.0.0.0
 EXPOSE 7400 7500 7600 7700
 USER 10001:10001
-# The paths in classpath.args are from here.
 WORKDIR /opt/ringhold/server
-ENTRYPOINT ["java", "@/opt/ringhold/server.args", "-XX:AOTCache=server.aot", "@classpath.args", "io.quarkus.runner.GeneratedMain"]
+ENTRYPOINT ["kv-server"]

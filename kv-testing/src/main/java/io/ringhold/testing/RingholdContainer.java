@@ -4,6 +4,7 @@ import com.github.dockerjava.api.command.InspectContainerResponse;
 import java.time.Duration;
 import org.testcontainers.containers.GenericContainer;
 import org.testcontainers.containers.wait.strategy.Wait;
+import org.testcontainers.images.builder.Transferable;
 import org.testcontainers.utility.DockerImageName;
 
 /// An empty node in a container, for Testcontainers.
@@ -36,6 +37,10 @@ public final class RingholdContainer extends GenericContainer<RingholdContainer>
     addEnv("RINGHOLD_GRPC_PORT", Integer.toString(grpcPort));
     addEnv("RINGHOLD_MEMBERS", "node-0=" + endpoint() + "/127.0.0.1:7500");
     addEnv("RINGHOLD_REPLICATION", "1");
+    addEnv("RINGHOLD_ALLOW_UNAUTHENTICATED", "true");
+    // Images of 0.3.0 and older would refuse this file in the data directory, and ignore it here.
+    addEnv("RINGHOLD_CLUSTER_INFO_DIR", "/etc/ringhold");
+    withCopyToContainer(Transferable.of(""), "/etc/ringhold/init");
   }
 
   @Override

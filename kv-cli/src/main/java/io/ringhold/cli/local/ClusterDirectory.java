@@ -44,8 +44,8 @@ record ClusterDirectory(Path path) {
   }
 
   /// Whether to start a node with the member list that bootstraps the cluster. That is so for a
-  /// founding node, unless its disk is empty and a non-founding node has joined: it could then
-  /// found a second cluster.
+  /// founding node, unless its disk is empty and a non-founding node has joined: the founders may
+  /// all be gone then.
   boolean startsAsFounder(Cluster cluster, Cluster.Node node) {
     return cluster.isFounder(node)
         && (hasJoined(node)
@@ -56,8 +56,11 @@ record ClusterDirectory(Path path) {
   /// Whether a node has joined the cluster: its directory has the files `identity` and `cluster`. A
   /// node whose directory is emptied while it runs may write `cluster` again, but never `identity`.
   private boolean hasJoined(Cluster.Node node) {
-    Path data = dataOf(node);
-    return Files.exists(data.resolve("identity")) && Files.exists(data.resolve("cluster"));
+    return has(node, "identity") && has(node, "cluster");
+  }
+
+  private boolean has(Cluster.Node node, String file) {
+    return Files.exists(dataOf(node).resolve(file));
   }
 
   /// Returns the lowest node number that is free and has no directory left. A founding node's
@@ -102,10 +105,27 @@ record ClusterDirectory(Path path) {
     }
   }
 
-  /// Creates the directory and writes `cluster.json`, for a cluster that is about to be started.
+  /// Throws if no node has data or may found the cluster, because all would then wait for ever.
+  void requireData(Cluster cluster) {
+    // A founder writes its roster before it deletes `init`, so this order misses neither.
+    if (!Files.exists(initFile())
+        && cluster.nodes().stream().noneMatch(node -> has(node, "roster") || hasJoined(node))) {
+      throw Failure.refused(
+          "the directories of all nodes in %s have lost their data, so no node was started. Put them back. Or delete %s to begin with a new, empty cluster: kv local up"
+              .formatted(path, path));
+    }
+  }
+
+  /// The file that `kv-server init` writes, and that the first node deletes when it has founded.
+  private Path initFile() {
+    return dataOf(Cluster.Node.fresh(0)).resolve("init");
+  }
+
+  /// Creates the directory of a new cluster, and permits its first node to found it.
   void found(Cluster cluster) {
     try {
-      Files.createDirectories(path);
+      Files.createDirectories(dataOf(Cluster.Node.fresh(0)));
+      Files.write(initFile(), new byte[0]);
       write(cluster);
     } catch (IOException e) {
       throw Failure.usage("cannot create a cluster in " + path + ": " + Failure.reason(e));

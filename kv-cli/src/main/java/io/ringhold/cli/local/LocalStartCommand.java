@@ -37,6 +37,7 @@ final class LocalStartCommand extends LocalSubcommand {
                 .map(Cluster.Node::number)
                 .toList()
             : nodes.stream().map(name -> DataOption.node(name, cluster)).toList();
+    directory.requireData(cluster);
     var servers = new Servers(directory, console);
     numbers.forEach(servers::start);
     servers.awaitReady(

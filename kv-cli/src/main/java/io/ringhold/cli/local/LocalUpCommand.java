@@ -54,7 +54,11 @@ final class LocalUpCommand extends LocalSubcommand {
     Cluster cluster = isNew ? wanted() : held(directory);
     var servers = new Servers(directory, console);
     servers.requireFreePorts(cluster, cluster.nodes());
-    directory.found(cluster);
+    if (isNew) {
+      directory.found(cluster);
+    } else {
+      directory.requireData(cluster);
+    }
     LastCluster.remember(directory.path(), console.environment());
     try (var _ = Interruption.then(() -> stopAll(servers))) {
       start(cluster, directory, servers);

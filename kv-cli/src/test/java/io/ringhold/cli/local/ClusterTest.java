@@ -70,6 +70,23 @@ class ClusterTest {
         .containsExactly(cluster.node(1));
   }
 
+  @Test
+  void onlyANewClusterMayBeFounded() throws IOException {
+    var directory = new ClusterDirectory(path);
+    var cluster = Cluster.of(2, 9000);
+    directory.found(cluster);
+    assertThat(path.resolve("node-0/init")).isEmptyFile();
+    directory.requireData(cluster);
+
+    directory.wipe(cluster.node(0));
+    store("node-1", "identity", "cluster");
+    directory.requireData(cluster);
+
+    directory.wipe(cluster.node(1));
+    assertThatThrownBy(() -> directory.requireData(cluster))
+        .hasMessageContaining("have lost their data, so no node was started");
+  }
+
   private void store(String node, String... files) throws IOException {
     for (String file : files) {
       Files.createFile(Files.createDirectories(path.resolve(node)).resolve(file));

@@ -1,10 +1,12 @@
 package io.ringhold.server.boot;
 
+import io.quarkus.runtime.LaunchMode;
 import io.ringhold.server.cluster.ClusterDecision;
 import io.ringhold.server.cluster.ClusterState;
 import io.ringhold.server.cluster.Member;
 import io.ringhold.server.cluster.NodeRegistration;
 import io.ringhold.server.disk.DataDirectory;
+import io.ringhold.server.disk.InitFile;
 import io.ringhold.server.disk.StartRefused;
 import io.ringhold.server.edge.peer.GrpcPeerCalls;
 import io.ringhold.server.edge.peer.HelloCalls;
@@ -84,15 +86,22 @@ record ClusterEntry(ServerConfig config, NodeHolder holder) {
       GrpcPeerCalls peerCalls,
       PeerClients peers)
       throws IOException, StartRefused, InterruptedException {
+    // Dev mode has no launcher that could take the step, and its data is there to be thrown away.
+    if (LaunchMode.current() == LaunchMode.DEVELOPMENT) {
+      InitFile.create(data.root());
+    }
     Optional<InitialCluster> written = InitialCluster.read(data.root());
     holder.introduce(introduction(self, settings, view, written));
     Optional<InitialCluster> roster = Optional.empty();
     if (settings.founds() && (!view.isKnown() || written.isPresent())) {
       var others = new HelloCalls(peers, settings.cluster(), settings.node());
       roster =
-          new ClusterBootstrap(settings.founding(), data, others, settings.clusterInfo())
+          new ClusterBootstrap(
+                  settings.founding(), data, others, settings.clusterInfo(), holder::waiting)
               .awaitRoster();
       holder.introduce(introduction(self, settings, view, roster));
+    } else {
+      InitFile.useUp(data.root());
     }
     if (roster.isPresent()) {
       if (!manifest.isWritten()) {

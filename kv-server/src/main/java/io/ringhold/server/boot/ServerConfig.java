@@ -25,8 +25,8 @@ public interface ServerConfig {
   Optional<String> dataDir();
 
   /// The nodes that found the cluster, as comma-separated `name=grpcHost:port/raftHost:port`. The
-  /// first one creates the cluster, so all founders need the same list in the same order. A node
-  /// that is not listed joins the cluster through the listed ones.
+  /// first one creates the cluster after `kv-server init`, so all founders need the same list in
+  /// the same order. A node that is not listed joins the cluster through the listed ones.
   Optional<List<String>> members();
 
   /// This node's address, `grpcHost:port/raftHost:port`. It is used only if [#members] omits it.
@@ -53,9 +53,15 @@ public interface ServerConfig {
   @WithDefault("3")
   int replication();
 
-  /// The address of the network interface on which the node's ports listen.
-  @WithDefault("0.0.0.0")
+  /// The address of the network interface on which the node's ports listen. [DefaultHost] replaces
+  /// this default with all interfaces where that is safe or asked for.
+  @WithDefault("127.0.0.1")
   String host();
+
+  /// `true` lets a node listen on the network although it serves callers without a login. It is a
+  /// text because Quarkus would take a mistyped boolean for `false`.
+  @WithDefault("false")
+  String allowUnauthenticated();
 
   @WithDefault("7400")
   int grpcPort();

@@ -10,8 +10,10 @@ import jakarta.enterprise.inject.Produces;
 import jakarta.inject.Singleton;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
+import java.net.InetAddress;
 import java.nio.file.Path;
 import java.util.Optional;
+import org.eclipse.microprofile.config.Config;
 
 /// Produces the beans that the whole node shares: [Timing], the optional TLS certificates and the
 /// trusted token issuers. They are loaded before anybody can connect.
@@ -38,23 +40,28 @@ public class SharedSettings {
 
   @Produces
   @Singleton
-  Optional<Certificates> certificates(ServerConfig config, Timing timing) {
+  Optional<Certificates> certificates(ServerConfig config, Config effective, Timing timing) {
+    try {
+      Optional<Certificates> certificates = load(config, timing);
+      // No port opens before this bean exists.
+      new ExposureCheck(config, effective, InetAddress::getByName).run();
+      return certificates;
+    } catch (StartRefused e) {
+      throw ProcessExit.refuseStart(e.why());
+    }
+  }
+
+  static Optional<Certificates> load(ServerConfig config, Timing timing) throws StartRefused {
     if (config.tlsDir().isEmpty()) {
       warnIfInvalid(config.plaintext());
+      return Optional.empty();
     }
-    return config
-        .tlsDir()
-        .map(directory -> {
-          try {
-            return new Certificates(
-                Path.of(directory),
-                config.cluster(),
-                PlaintextPolicy.of(config.plaintext()),
-                timing);
-          } catch (StartRefused e) {
-            throw ProcessExit.refuseStart(e.why());
-          }
-        });
+    return Optional.of(
+        new Certificates(
+            Path.of(config.tlsDir().get()),
+            config.cluster(),
+            PlaintextPolicy.of(config.plaintext()),
+            timing));
   }
 
   /// Warns of an invalid `ringhold.plaintext`. Earlier releases start with it, so this must too.

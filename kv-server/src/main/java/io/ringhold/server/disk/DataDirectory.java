@@ -126,7 +126,7 @@ public final class DataDirectory implements AutoCloseable {
     List<String> names = new ArrayList<>();
     for (Path child : DirectoryTrees.children(root)) {
       String name = child.getFileName().toString();
-      if (!HARMLESS.contains(name) && !LeftoverFiles.includes(child)) {
+      if (!HARMLESS.contains(name) && !InitFile.is(child) && !LeftoverFiles.includes(child)) {
         names.add(name);
       }
     }

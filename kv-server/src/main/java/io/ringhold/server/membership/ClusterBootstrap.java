@@ -3,6 +3,7 @@ package io.ringhold.server.membership;
 import io.ringhold.ring.Node;
 import io.ringhold.server.cluster.Split;
 import io.ringhold.server.disk.DataDirectory;
+import io.ringhold.server.disk.InitFile;
 import io.ringhold.server.disk.StartRefused;
 import java.io.IOException;
 import java.lang.System.Logger;
@@ -15,16 +16,24 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.UUID;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /// Bootstraps a new cluster from nodes with empty disks, exactly once.
 ///
-/// The first configured member founds the cluster: it waits until every member has reported its
-/// store id, and then writes the roster. The others wait until some node has a roster, and adopt it
-/// if it names their disk. There is one founder, so there is one roster. A node whose disk is not
-/// in it was wiped or is foreign, and can enter only by [ClusterJoin].
+/// The first configured member founds the cluster: it waits until a file `init` permits that and
+/// every member has reported its store id, and then writes the roster. The others wait until some
+/// node has a roster, and adopt it if it names their disk. There is one founder, so there is one
+/// roster. A node whose disk is not in it was wiped or is foreign, and can enter only by
+/// [ClusterJoin].
+///
+/// @param waiting is told what the node waits for, each time before it asks again
 public record ClusterBootstrap(
-    Plan plan, DataDirectory data, Introductions introductions, ClusterInfo clusterInfo) {
+    Plan plan,
+    DataDirectory data,
+    Introductions introductions,
+    ClusterInfo clusterInfo,
+    Consumer<String> waiting) {
   private static final Logger LOG = System.getLogger(ClusterBootstrap.class.getName());
   private static final Duration ASK_AGAIN = Duration.ofMillis(200);
   private static final int ASKS_PER_REPORT = 50;
@@ -72,8 +81,17 @@ public record ClusterBootstrap(
   }
 
   /// Blocks until the cluster is founded, and returns its founding nodes. Returns empty if this
-  /// disk is not among them, and so must join like any other.
+  /// disk is not among them, and so must join like any other. Either way the disk's permission to
+  /// found a cluster is used up.
   public Optional<InitialCluster> awaitRoster()
+      throws IOException, StartRefused, InterruptedException {
+    Optional<InitialCluster> roster = foundOrAdopt();
+    // The roster is stored first. After a crash in between, the next start comes here again.
+    InitFile.useUp(data.root());
+    return roster;
+  }
+
+  private Optional<InitialCluster> foundOrAdopt()
       throws IOException, StartRefused, InterruptedException {
     Optional<InitialCluster> known = InitialCluster.read(data.root());
     boolean isStored = known.isPresent();
@@ -86,12 +104,16 @@ public record ClusterBootstrap(
           return Optional.empty();
         }
         List<ConfiguredMember> silent = silent(heard);
-        if (plan.founds() && silent.isEmpty()) {
+        boolean isPermitted = InitFile.isIn(data.root()) || clusterInfo.hasInit();
+        boolean isDue = plan.founds() && silent.isEmpty();
+        if (isDue) {
           requireSameMembers(heard);
           requireNotFoundedBefore();
+        }
+        if (isDue && isPermitted) {
           known = Optional.of(found(heard));
         } else {
-          report(asked, silent);
+          report(asked, isPermitted, silent);
           Thread.sleep(ASK_AGAIN);
         }
       }
@@ -132,18 +154,26 @@ public record ClusterBootstrap(
         .toList();
   }
 
-  private void report(long asked, List<ConfiguredMember> silent) {
-    if (asked % ASKS_PER_REPORT == ASKS_PER_REPORT - 1) {
-      LOG.log(
-          Level.INFO,
-          "waiting to {0} the cluster {1}; no answer from: {2}. If the cluster exists already, name nodes in ringhold.members that belong to it today",
-          plan.founds() ? "found" : "join the founding of",
-          plan.cluster(),
-          silent.isEmpty()
-              ? "nobody, the founder decides next"
-              : silent.stream()
-                  .map(member -> member.name() + " at " + member.grpcAddress())
-                  .collect(Collectors.joining(", ")));
+  private void report(long asked, boolean isPermitted, List<ConfiguredMember> silent) {
+    boolean needsInit = plan.founds() && !isPermitted;
+    String why =
+        needsInit
+            ? "the data directory %s holds no cluster, and the node founds none by itself. For a new cluster, run once with this data directory: kv-server init. If cluster %s had data, do not: stop the node, and give it its old directory (is the disk mounted?)"
+                .formatted(data.root(), plan.cluster())
+            : "the node waits for the founding of cluster %s, which needs all members running, and kv-server init on %s"
+                .formatted(plan.cluster(), plan.members().getFirst().name());
+    if (!silent.isEmpty()) {
+      why +=
+          ". No answer from: %s. If the cluster exists already, name nodes in ringhold.members that belong to it today"
+              .formatted(
+                  silent.stream()
+                      .map(member -> member.name() + " at " + member.grpcAddress())
+                      .collect(Collectors.joining(", ")));
+    }
+    waiting.accept(why);
+    // A wait for other nodes is usual at first, but one for the administrator is logged at once.
+    if (asked % ASKS_PER_REPORT == (needsInit ? 0 : ASKS_PER_REPORT - 1)) {
+      LOG.log(needsInit ? Level.WARNING : Level.INFO, "{0}", why);
     }
   }
 
@@ -180,7 +210,7 @@ public record ClusterBootstrap(
     Optional<String> clusterId = clusterInfo.clusterId();
     if (clusterId.isPresent()) {
       throw new StartRefused(
-          "cluster %s was founded before (cluster-id %s), but the disks of all its founders %s are empty: lost, wiped, or not those that it had. An empty cluster must not take its place unnoticed, so nothing was founded and nothing was written. If the disks still exist, attach them again (in Kubernetes: bind the claims to the old PersistentVolumes); the data is all there. If they are gone, the data is gone: remove the file cluster-id from the directory in ringhold.cluster-info-dir (in Kubernetes: delete the KvCluster and its claims and create it again), then the nodes found an empty cluster, to be loaded from a backup"
+          "cluster %s was founded before (cluster-id %s), but the disks of all its founders %s are empty: lost, wiped, or not those that it had. An empty cluster must not take its place unnoticed, so nothing was founded and nothing was written. If the disks still exist, attach them again (in Kubernetes: bind the claims to the old PersistentVolumes); the data is all there. If they are gone, the data is gone: remove the file cluster-id from the directory in ringhold.cluster-info-dir (in Kubernetes: delete the KvCluster and its claims and create it again), and found an empty cluster as you did the first, to be loaded from a backup"
               .formatted(
                   plan.cluster(),
                   clusterId.get(),

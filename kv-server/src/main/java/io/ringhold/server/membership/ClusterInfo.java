@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 /// - `zones`: lines `machine=zone`; nothing behind the `=` means that the machine is in no zone,
 ///   and an empty file means that no machine is in one
 /// - `cluster-id`: the id of the cluster; the file exists only once the cluster is founded
+/// - `init`: any content; it permits founding the cluster as long as there is no `cluster-id`
 ///
 /// @param directory null if no directory is configured
 public record ClusterInfo(@Nullable Path directory) {
@@ -23,8 +24,7 @@ public record ClusterInfo(@Nullable Path directory) {
 
   private static final Duration LOOK_AGAIN = Duration.ofMillis(250);
 
-  /// @throws StartRefused if the directory does not exist, because nothing would then keep the
-  ///   cluster from being founded twice
+  /// @throws StartRefused if the directory does not exist
   public static ClusterInfo in(Path directory) throws StartRefused {
     if (!Files.isDirectory(directory)) {
       throw new StartRefused(
@@ -36,6 +36,11 @@ public record ClusterInfo(@Nullable Path directory) {
   /// Returns the id in the file `cluster-id`, or empty if that file is missing or blank.
   public Optional<String> clusterId() throws IOException {
     return read("cluster-id").map(String::strip).filter(id -> !id.isEmpty());
+  }
+
+  /// Whether the file `init` is there.
+  boolean hasInit() throws IOException {
+    return read("init").isPresent();
   }
 
   /// Returns a machine's zone from the file `zones`, or "" if the file is blank or gives it no

@@ -8,11 +8,19 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// One initial cluster member from `ringhold.members`: `name=grpcHost:port/raftHost:port`.
 public record ConfiguredMember(String name, String grpcAddress, String raftAddress) {
   private static final Pattern FORM =
       Pattern.compile("([a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?)=([^\\s/=,]+:\\d+)/([^\\s/=,]+:\\d+)");
+
+  /// Returns the hosts of the two addresses, without their ports.
+  public List<String> hosts() {
+    return Stream.of(grpcAddress, raftAddress)
+        .map(address -> address.substring(0, address.lastIndexOf(':')))
+        .toList();
+  }
 
   /// Formats the members as the value of `ringhold.members`.
   public static String text(List<ConfiguredMember> members) {

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 class SharedSettingsTest {
   @Test
-  void withoutCertificatesAnInvalidPlaintextPolicyGivesAWarning() {
+  void withoutCertificatesAnInvalidPlaintextPolicyGivesAWarning() throws Exception {
     assertThat(warningsWithPlaintext("accept")).isEmpty();
     assertThat(warningsWithPlaintext("maybe"))
         .singleElement()
@@ -18,7 +18,7 @@ class SharedSettingsTest {
         .contains("must be send, accept or refuse, not 'maybe'", "Without ringhold.tls-dir");
   }
 
-  private static List<String> warningsWithPlaintext(String value) {
+  private static List<String> warningsWithPlaintext(String value) throws Exception {
     ServerConfig config =
         new SmallRyeConfigBuilder()
             .withMapping(ServerConfig.class)
@@ -27,7 +27,7 @@ class SharedSettingsTest {
             .getConfigMapping(ServerConfig.class);
     NodeLog log = NodeLog.open();
     try {
-      assertThat(new SharedSettings().certificates(config, Timing.PRODUCTION)).isEmpty();
+      assertThat(SharedSettings.load(config, Timing.PRODUCTION)).isEmpty();
       return log.lines().stream().filter(line -> line.contains("ringhold.plaintext")).toList();
     } finally {
       log.close();

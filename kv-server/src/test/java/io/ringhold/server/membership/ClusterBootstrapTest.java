@@ -1,9 +1,11 @@
 package io.ringhold.server.membership;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.ringhold.server.disk.DataDirectory;
+import io.ringhold.server.disk.InitFile;
 import io.ringhold.server.disk.StartRefused;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -14,6 +16,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -23,6 +27,7 @@ class ClusterBootstrapTest {
 
   @TempDir Path root;
   private final FakeNodes others = new FakeNodes();
+  private Consumer<String> whileWaiting = _ -> {};
 
   /// What each of the other nodes says, ask by ask; the last one is said for ever.
   private static final class FakeNodes implements ClusterBootstrap.Introductions {
@@ -39,6 +44,58 @@ class ClusterBootstrapTest {
       asked.add(member.name());
       var left = sayings.getOrDefault(member.name(), new ArrayList<>());
       return left.isEmpty() ? Optional.empty() : left.size() == 1 ? left.get(0) : left.remove(0);
+    }
+  }
+
+  @BeforeEach
+  void init() throws IOException {
+    InitFile.create(root);
+  }
+
+  @Test
+  void anEmptyDirectoryWaitsForInitAndUsesItUp() throws Exception {
+    InitFile.useUp(root);
+    assertWaitsUntil(ClusterInfo.NONE, root.resolve("init"));
+    assertThat(root.resolve("init")).doesNotExist();
+  }
+
+  @Test
+  void theOperatorPermitsTheFoundingWithAFileOfItsOwn(@TempDir Path clusterInfo) throws Exception {
+    InitFile.useUp(root);
+    assertWaitsUntil(ClusterInfo.in(clusterInfo), clusterInfo.resolve("init"));
+  }
+
+  private void assertWaitsUntil(ClusterInfo clusterInfo, Path permission) throws Exception {
+    others.say("node-1", hello("node-1", "disk-1"));
+    others.say("node-2", hello("node-2", "disk-2"));
+    var reasons = new ArrayList<String>();
+    whileWaiting =
+        reason -> {
+          reasons.add(reason);
+          assertThat(root.resolve("roster")).doesNotExist();
+          assertThatCode(() -> Files.createFile(permission)).doesNotThrowAnyException();
+        };
+    try (DataDirectory data = DataDirectory.open(root, "shop", "node-0")) {
+      assertThat(founding("node-0", data, clusterInfo).awaitRoster()).isPresent();
+    }
+    assertThat(reasons).singleElement().asString().contains("kv-server init", root.toString());
+  }
+
+  @Test
+  void initOutlastsAFailedFoundingButNotACrashAfterTheRoster() throws Exception {
+    others.say("node-1", hello("node-1", "disk-1"));
+    others.say("node-2", hello("node-2", "disk-2"));
+    try (DataDirectory data = DataDirectory.open(root, "shop", "node-0")) {
+      Path obstacle = Files.createDirectories(root.resolve("roster.new/in-the-way"));
+      assertThatExceptionOfType(IOException.class)
+          .isThrownBy(() -> founding("node-0", data).awaitRoster());
+      assertThat(root.resolve("init")).exists();
+
+      Files.delete(obstacle);
+      Optional<InitialCluster> founded = founding("node-0", data).awaitRoster();
+      InitFile.create(root);
+      assertThat(founding("node-0", data).awaitRoster()).isEqualTo(founded);
+      assertThat(root.resolve("init")).doesNotExist();
     }
   }
 
@@ -172,6 +229,7 @@ class ClusterBootstrapTest {
     others.say("node-1", hello("node-1", "disk-1"));
     others.say("node-2", hello("node-2", "disk-2"));
     Files.writeString(clusterInfo.resolve("cluster-id"), "7d0c\n");
+    Files.createFile(clusterInfo.resolve("init"));
     try (DataDirectory data = DataDirectory.open(root, "shop", "node-0")) {
       assertThatExceptionOfType(StartRefused.class)
           .isThrownBy(() -> founding("node-0", data, ClusterInfo.in(clusterInfo)).awaitRoster())
@@ -232,6 +290,7 @@ class ClusterBootstrapTest {
       assertThat(founding(node, data).awaitRoster()).isEmpty();
     }
     assertThat(InitialCluster.read(root)).isEmpty();
+    assertThat(root.resolve("init")).doesNotExist();
   }
 
   private void assertMustBeAdmitted(InitialCluster founded) throws Exception {
@@ -294,7 +353,7 @@ class ClusterBootstrapTest {
   private ClusterBootstrap founding(
       String node, DataDirectory data, ClusterInfo clusterInfo, OptionalInt shards) {
     var plan = new ClusterBootstrap.Plan("shop", node, "", shards, 3, MEMBERS);
-    return new ClusterBootstrap(plan, data, others, clusterInfo);
+    return new ClusterBootstrap(plan, data, others, clusterInfo, whileWaiting);
   }
 
   private static InitialCluster roster(

@@ -3,6 +3,7 @@ package io.ringhold.server.protocols;
 import io.quarkus.test.common.QuarkusTestResourceLifecycleManager;
 import io.ringhold.fixtures.Authority;
 import io.ringhold.fixtures.Issuer;
+import io.ringhold.server.disk.InitFile;
 import io.ringhold.server.raft.FreePorts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -31,6 +32,7 @@ public final class SecureNode implements QuarkusTestResourceLifecycleManager {
       Files.writeString(files.resolve("issuers.json"), ISSUER.file());
       certify(files, "tls", "uri:ringhold://local/node,ip:127.0.0.1");
       certify(files, "admin", "uri:ringhold://local/admin");
+      InitFile.create(root.resolve("data"));
       String grpcPort = freePort();
       return Map.ofEntries(
           Map.entry("ringhold.data-dir", root.resolve("data").toString()),

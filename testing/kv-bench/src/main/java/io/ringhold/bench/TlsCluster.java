@@ -50,6 +50,8 @@ record TlsCluster(Subject subject, List<String> goArguments) {
       // Linux can share the processors by session, and `kv local` gives each node its own.
       command.addFirst(SETSID.toString());
     }
+    // Servers of 0.3.0 and older would refuse this file in the data directory, and ignore it here.
+    Files.createFile(files.resolve("init"));
     List<Long> pids = new ArrayList<>();
     for (int node = 0; node < NODES; node++) {
       var builder =
@@ -105,6 +107,7 @@ record TlsCluster(Subject subject, List<String> goArguments) {
         "RINGHOLD_HOST", "127.0.0.1",
         "RINGHOLD_DATA_DIR", files.resolve("node-" + node).toString(),
         "RINGHOLD_TLS_DIR", files.toString(),
+        "RINGHOLD_CLUSTER_INFO_DIR", files.toString(),
         "RINGHOLD_GRPC_PORT", Integer.toString(port + node),
         "RINGHOLD_RAFT_PORT", Integer.toString(port + 100 + node),
         "RINGHOLD_HTTP_PORT", Integer.toString(port + 200 + node),

@@ -35,6 +35,7 @@ class UpgradeFromReleaseIT {
     Path released = release.server();
     ProcessCluster cluster = clusters.prepare(3, 4);
     cluster.nodes().forEach(node -> node.use(released));
+    cluster.undoInit();
     cluster.start();
     var log = new AcknowledgedWrites();
     try (var client = cluster.client();

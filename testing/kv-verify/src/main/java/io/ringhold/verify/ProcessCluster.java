@@ -4,6 +4,7 @@ import io.ringhold.client.KvClient;
 import io.ringhold.client.KvClientOptions;
 import io.ringhold.tooling.launch.Ports;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -55,7 +56,19 @@ public final class ProcessCluster implements AutoCloseable {
     }
     String members = members(this.nodes);
     this.nodes.forEach(node -> node.set("RINGHOLD_MEMBERS", members));
+    Files.createDirectories(node(0).dataDirectory());
+    Files.write(initFile(), new byte[0]);
     Runtime.getRuntime().addShutdownHook(killer);
+  }
+
+  /// Takes back what the constructor did in the place of `kv-server init`. Servers of 0.3.0 and
+  /// older found a cluster without that step, and refuse a directory with its file.
+  public void undoInit() throws IOException {
+    Files.delete(initFile());
+  }
+
+  private Path initFile() {
+    return node(0).dataDirectory().resolve("init");
   }
 
   /// Sets an environment variable for all later starts of every node, including nodes added later.
@@ -100,6 +113,9 @@ public final class ProcessCluster implements AutoCloseable {
     environment.put("RINGHOLD_SHARDS", Integer.toString(shards));
     environment.put("RINGHOLD_REPLICATION", Integer.toString(Math.min(REPLICATION, founders)));
     environment.put("RINGHOLD_HOST", place.host());
+    if (!InetAddress.ofLiteral(place.host()).isLoopbackAddress()) {
+      environment.put("RINGHOLD_ALLOW_UNAUTHENTICATED", "true");
+    }
     putPorts(environment, place.ports());
     var node = new ServerProcess(name, environment, place.launcher(), logOf(name));
     nodes.add(node);

@@ -10,6 +10,8 @@ import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class HostAllowlistTest {
   private static final String FOREIGN = "evil.example:7600";
@@ -23,9 +25,10 @@ class HostAllowlistTest {
         .filter(host -> catchThrowable(() -> names.require(host, arrivedAt, isEncrypted)) == null);
   }
 
-  @Test
-  void aNodeOnLoopbackAnswersToNoOtherName() {
-    var names = new HostAllowlist("127.0.0.1", List.of(), false);
+  @ParameterizedTest
+  @ValueSource(strings = {"127.0.0.1", "LOCALHOST", "::1", "::ffff:127.0.0.1", "0::0001"})
+  void aNodeOnLoopbackAnswersToNoOtherName(String listensOn) {
+    var names = new HostAllowlist(listensOn, List.of(), false);
     assertThat(answered(names, "127.0.0.1", false, FOREIGN, "127.0.0.1.evil.example", "node-0"))
         .isEmpty();
   }
