@@ -19,6 +19,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// One JSON value, kept as its text. There is no tree: that of a value of 1 MiB could take 50 MiB.
@@ -105,6 +106,17 @@ public final class JsonText {
     return new JsonText(Bytes.wrap(out.toByteArray()));
   }
 
+  /// Returns the object with these members, or throws [InvalidException] if that is beyond the
+  /// limits of [#members]. A change must not store what the next change refuses to read.
+  public static JsonText object(Map<String, JsonText> members) {
+    if (members.size() > CHILDREN_MAX) {
+      throw new InvalidException(
+          "the change would give a JSON object more than %d members. Remove some, or write the whole value"
+              .formatted(CHILDREN_MAX));
+    }
+    return parse(of(members).bytes());
+  }
+
   private static void write(@Nullable Object value, JsonGenerator json) throws IOException {
     switch (value) {
       case JsonText text -> json.writeRawValue(text.toString());
@@ -156,6 +168,17 @@ public final class JsonText {
     return membersOf(bytes);
   }
 
+  /// Like [#members], but throws [InvalidException] if a name is repeated. In a request, keeping
+  /// only the last of two members would ignore a part of what was asked.
+  public Map<String, JsonText> distinctMembers() {
+    return children(
+        bytes,
+        JsonToken.START_OBJECT,
+        name -> {
+          throw new InvalidException("the member '%.40s' is given twice".formatted(name));
+        });
+  }
+
   /// Returns the members of the JSON object in the bytes, or an empty map if they are no object.
   public static Map<String, JsonText> membersOf(Bytes bytes) {
     return children(bytes, JsonToken.START_OBJECT);
@@ -187,6 +210,11 @@ public final class JsonText {
   /// Returns an object's members by name, or an array's elements by index. The map is empty if the
   /// bytes are malformed or do not begin with the token `start`.
   private static Map<String, JsonText> children(Bytes bytes, JsonToken start) {
+    return children(bytes, start, _ -> {});
+  }
+
+  private static Map<String, JsonText> children(
+      Bytes bytes, JsonToken start, Consumer<String> onRepeatedName) {
     Map<String, JsonText> children = new LinkedHashMap<>();
     try (JsonParser parser = FACTORY.createParser(bytes.array())) {
       if (parser.nextToken() != start) {
@@ -204,8 +232,10 @@ public final class JsonText {
                 : Integer.toString(children.size());
         int from = (int) parser.currentTokenLocation().getByteOffset();
         parser.skipChildren().finishToken();
-        children.put(
-            name, new JsonText(bytes.slice(from, (int) parser.currentLocation().getByteOffset())));
+        int to = (int) parser.currentLocation().getByteOffset();
+        if (children.put(name, new JsonText(bytes.slice(from, to))) != null) {
+          onRepeatedName.accept(name);
+        }
       }
       return parser.nextToken() == null ? children : new LinkedHashMap<>();
     } catch (StreamConstraintsException _) {

@@ -26,7 +26,7 @@ public final class MergePatch {
     }
     Map<String, JsonText> members = target.members();
     patch
-        .members()
+        .distinctMembers()
         .forEach((name, change) -> {
           if (change.kind() == JsonText.Kind.NULL) {
             members.remove(name);
@@ -34,6 +34,6 @@ public final class MergePatch {
             members.put(name, apply(members.getOrDefault(name, NOTHING), change, depth + 1));
           }
         });
-    return JsonText.of(members);
+    return JsonText.object(members);
   }
 }
