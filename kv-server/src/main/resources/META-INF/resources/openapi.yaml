@@ -2,7 +2,7 @@ openapi: 3.0.3
 info:
   title: Ringhold
   version: v1
-  description: Keys, SQL and the state of the cluster. Any node answers any request. A cluster with TLS needs a password or a token. Answers have the header Ringhold-Cluster-Id, and any other cluster refuses a request that repeats it.
+  description: Keys, SQL and the state of the cluster. Any node answers any request. A cluster with TLS needs a password or a token. Answers have the header Ringhold-Cluster-Id, and any other cluster refuses a request that repeats it. A body, a parameter or a condition header that is not described here is refused.
 servers: [{url: /api/v1}]
 security: [{}, {password: []}, {token: []}]
 paths:
@@ -15,6 +15,8 @@ paths:
       - $ref: "#/components/parameters/level"
       - $ref: "#/components/parameters/pointer"
       - $ref: "#/components/parameters/r"
+      - $ref: "#/components/parameters/If-Match"
+      - {name: If-None-Match, in: header, schema: {type: string}, description: "Answer 304 if the value has this version, in double quotes."}
       responses:
         "200":
           description: Done.
@@ -70,12 +72,14 @@ paths:
         default: {$ref: "#/components/responses/Problem"}
     patch:
       summary: Changes members of a JSON value in one atomic step (RFC 7396).
-      description: A JSON Patch (RFC 6902) is refused with 415. With ttl and no body, it changes only the time to live, of any value.
+      description: A JSON Patch (RFC 6902) is refused with 415. With ttl and no body, it changes only the time to live, of any value. Only then does it take If-None-Match or Idempotency-Key.
       parameters:
       - $ref: "#/components/parameters/key"
       - $ref: "#/components/parameters/keyspace"
       - $ref: "#/components/parameters/If-Match"
       - $ref: "#/components/parameters/ttl"
+      - $ref: "#/components/parameters/If-None-Match"
+      - $ref: "#/components/parameters/Idempotency-Key"
       requestBody:
         content:
           application/merge-patch+json: {schema: {type: object}}
@@ -95,6 +99,7 @@ paths:
       - $ref: "#/components/parameters/fence"
       - $ref: "#/components/parameters/w"
       - $ref: "#/components/parameters/Ringhold-Context"
+      - $ref: "#/components/parameters/If-None-Match"
       responses:
         "200":
           description: Done.
@@ -156,7 +161,7 @@ paths:
             application/x-ndjson: {schema: {type: string}}
         default: {$ref: "#/components/responses/Problem"}
     delete:
-      summary: Deletes a prefix or a range. Until the answer is complete, send the request again with its cursor.
+      summary: Deletes a prefix or a range. If it stops halfway, the error has the cursor to go on with.
       parameters:
       - $ref: "#/components/parameters/keyspace"
       - $ref: "#/components/parameters/prefix"
@@ -164,6 +169,7 @@ paths:
       - $ref: "#/components/parameters/to"
       - $ref: "#/components/parameters/cursor"
       - {name: all, in: query, schema: {type: boolean}, description: Needed to delete every key of the keyspace.}
+      - $ref: "#/components/parameters/steps"
       responses:
         "200":
           description: Done.
@@ -191,7 +197,7 @@ paths:
         default: {$ref: "#/components/responses/Problem"}
   /count:
     get:
-      summary: Counts keys. Until the answer is complete, send the request again with its cursor, and add up.
+      summary: Counts keys in one state of the cluster.
       parameters:
       - $ref: "#/components/parameters/keyspace"
       - $ref: "#/components/parameters/level"
@@ -200,6 +206,7 @@ paths:
       - $ref: "#/components/parameters/to"
       - $ref: "#/components/parameters/cursor"
       - $ref: "#/components/parameters/snapshot"
+      - $ref: "#/components/parameters/steps"
       responses:
         "200":
           description: Done.
@@ -208,10 +215,11 @@ paths:
         default: {$ref: "#/components/responses/Problem"}
   /keys/get:
     post:
-      summary: Reads up to 1,000 keys. A missing one gives null. If the answer is not complete, ask for the rest.
+      summary: Reads up to 1,000 keys. A missing one gives null. With steps, an answer above 2 MiB is not complete, and you ask for the rest.
       parameters:
       - $ref: "#/components/parameters/keyspace"
       - $ref: "#/components/parameters/level"
+      - $ref: "#/components/parameters/steps"
       requestBody:
         content:
           application/json: {schema: {$ref: "#/components/schemas/Keys"}}
@@ -300,7 +308,9 @@ paths:
         default: {$ref: "#/components/responses/Problem"}
   /sql:
     post:
-      summary: Runs a statement. Until the result is complete, send the request again with its cursor.
+      summary: Runs a statement to its end, or to the next page of its rows. For the page after it, send the request again with its cursor.
+      parameters:
+      - $ref: "#/components/parameters/steps"
       requestBody:
         required: true
         content:
@@ -353,11 +363,13 @@ paths:
         default: {$ref: "#/components/responses/Problem"}
   /tree:
     get:
-      summary: Up to 20 keys and folders below a prefix, with their sizes. A folder ends with a slash or a colon.
+      summary: Up to 20 keys and folders below a prefix, with their sizes. A folder ends with a slash or a colon. With steps, the size of a large folder is not complete.
       parameters:
       - $ref: "#/components/parameters/keyspace"
       - $ref: "#/components/parameters/prefix"
       - $ref: "#/components/parameters/cursor"
+      - $ref: "#/components/parameters/snapshot"
+      - $ref: "#/components/parameters/steps"
       responses:
         "200":
           description: Done.
@@ -366,16 +378,18 @@ paths:
         default: {$ref: "#/components/responses/Problem"}
   /tree/size:
     get:
-      summary: Keys and bytes of one page below a prefix. Follow the cursor and add up.
+      summary: Keys and bytes below a prefix.
       parameters:
       - $ref: "#/components/parameters/keyspace"
       - $ref: "#/components/parameters/prefix"
       - $ref: "#/components/parameters/cursor"
+      - $ref: "#/components/parameters/snapshot"
+      - $ref: "#/components/parameters/steps"
       responses:
         "200":
           description: Done.
           content:
-            application/json: {schema: {type: object, required: [keys, bytes]}}
+            application/json: {schema: {type: object, required: [keys, bytes], properties: {complete: {type: boolean}, cursor: {type: string}}}}
         default: {$ref: "#/components/responses/Problem"}
   /health:
     get:
@@ -465,9 +479,10 @@ components:
     to: {name: to, in: query, schema: {type: string}, description: "Only keys before this one."}
     reverse: {name: reverse, in: query, schema: {type: boolean}, description: "The last key first."}
     limit: {name: limit, in: query, schema: {type: integer, minimum: 1}, description: "A page has 100 entries by default, and at most 1,000."}
-    cursor: {name: cursor, in: query, schema: {type: string}, description: "From the page before."}
+    cursor: {name: cursor, in: query, schema: {type: string}, description: "From the page or step before, or from an error."}
     keys_only: {name: keys_only, in: query, schema: {type: boolean}, description: "Leave out the values."}
-    snapshot: {name: snapshot, in: query, schema: {type: boolean}, description: "All pages show one state of the cluster. Send it with each of them."}
+    snapshot: {name: snapshot, in: query, schema: {type: boolean}, description: "Read one state of the cluster. Counts and sizes do so unless it is false. A range does so only if each page asks for it."}
+    steps: {name: steps, in: query, schema: {type: boolean}, description: "Answer after one short step. Until the answer is complete, send the request again with its cursor, and add up the numbers."}
     r: {name: r, in: query, schema: {type: integer, minimum: 1}, description: "In an AVAILABLE keyspace: how many replicas must answer."}
     w: {name: w, in: query, schema: {type: integer, minimum: 1}, description: "In an AVAILABLE keyspace: how many replicas must have the write."}
     Ringhold-Context: {name: Ringhold-Context, in: header, schema: {type: string}, description: "In an AVAILABLE keyspace: from the last answer for this key."}
@@ -486,6 +501,7 @@ components:
               status: {type: integer}
               reason: {type: string}
               detail: {type: string}
+              cursor: {type: string, description: The request stopped halfway. Send it again with this cursor to go on.}
               metadata: {type: object, additionalProperties: {type: string}}
   schemas:
     Written:
@@ -649,7 +665,8 @@ components:
       properties:
         statement: {type: string}
         parameters: {type: array, items: {}, description: "One JSON value for each ? in the statement."}
-        snapshot: {type: boolean, description: "A SELECT reads one snapshot. Send it with each call."}
+        snapshot: {type: boolean, description: "Whether a SELECT reads one snapshot. By default it does if it aggregates, groups or sorts. Send the same with each call."}
+        steps: {type: boolean, description: "Answer after each short step, even if it has no rows."}
         cursor: {type: string}
     Result:
       type: object
@@ -659,7 +676,7 @@ components:
         rows: {type: array, items: {type: array, items: {}}}
         read: {type: integer}
         changed: {type: integer}
-        complete: {type: boolean, description: "If false, the statement has done only a part of its work."}
+        complete: {type: boolean, description: "If false, more rows follow, or with steps more work."}
         notices: {type: array, items: {type: string}, description: "Likely mistakes, such as a column that no row has; or that the statement was not atomic."}
         snapshot: {type: boolean, description: "Present if the rows are from a snapshot."}
         cursor: {type: string}

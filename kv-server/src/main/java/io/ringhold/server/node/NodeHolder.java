@@ -138,6 +138,10 @@ public final class NodeHolder {
     isStopping = true;
   }
 
+  public boolean isStopping() {
+    return isStopping;
+  }
+
   public boolean servesClients() {
     return serving != null && !isStopping && clientsWait.compareTo(CLIENTS_WAIT_MAX) < 0;
   }

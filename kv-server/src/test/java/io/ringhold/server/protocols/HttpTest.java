@@ -74,6 +74,26 @@ class HttpTest extends OnSecureNode {
   }
 
   @Test
+  void aReadObeysItsConditions() throws Exception {
+    expect(200, "PUT kv/conditional one");
+    String tag = tag("conditional");
+
+    expect(200, "GET kv/conditional", "If-Match", "\"0\", " + tag);
+    expect(412, "GET kv/conditional", "If-Match", "\"0\"");
+    expect(304, "GET kv/conditional", "If-None-Match", "*");
+    expect(304, "GET kv/conditional", "If-None-Match", "W/" + tag);
+    expect(200, "GET kv/conditional", "If-None-Match", "\"0\"");
+    expect(400, "GET kv/conditional", "If-None-Match", "7");
+  }
+
+  @Test
+  void onlyTheTypeOfJsonMakesABodyJson() throws Exception {
+    expect(200, "PUT kv/lines {}\n{}\n", "Content-Type", "application/jsonl");
+
+    assertThat(expect(200, "GET kv/lines")).isEqualTo("{}\n{}\n");
+  }
+
+  @Test
   void ifNoneMatchRefusesAKeyThatExists() throws Exception {
     assertRefused("taken", 412, "PUT kv/taken no", "If-None-Match", "*");
   }
@@ -474,6 +494,12 @@ class HttpTest extends OnSecureNode {
         "POST leases/k",
         "DELETE leases/k",
         "PUT kv/k?attach=true x",
+        "DELETE kv/k?keyspace=",
+        "DELETE kv/k {\"if_version\": 999999}",
+        "DELETE kv/range?prefix=k keyspace=staging",
+        "POST keys/delete {\"keys\": [\"a\"], \"keys\": [\"k\"]}",
+        "POST kv/batch {\"operations\": [{\"delete\": {\"key\": \"a\"}, \"delete\": {\"key\": \"k\"}}]}",
+        "POST txn {\"writes\": [{\"delete\": {\"key\": \"a\"}, \"delete\": {\"key\": \"k\"}}]}",
         "GET watch?key=",
         "GET watch?key=k&prefix=k"
       })
@@ -508,12 +534,6 @@ class HttpTest extends OnSecureNode {
     expect(200, "PUT kv/many 1");
     assertThat(expect(200, "POST keys/get {\"keys\": [\"none\", \"many\"]}"))
         .startsWith("{\"complete\":true,\"entries\":[null,{\"key\":\"many\",\"value\":\"1\"");
-
-    expect(200, "PUT kv/many " + LARGEST_VALUE);
-    assertThat(
-            expect(200, "POST keys/get {\"keys\": [\"many\", \"many\", \"many\"]}")
-                .substring(0, 20))
-        .contains("\"complete\":false");
 
     assertThat(expect(200, "POST keys/delete {\"keys_base64\": [\"/w==\", \"bWFueQ==\"]}"))
         .contains("\"existed\":[false,true]");

@@ -110,7 +110,7 @@ final class ApiExchange {
     HttpCalls.Call call = requireNonNull(this.call);
     String path = requireNonNull(http.path());
     Supplier<ApiRequest> request =
-        () -> new ApiRequest(http, endpoint.parameters(), whole, CallRunner.caller());
+        () -> new ApiRequest(http, endpoint.route(), whole, CallRunner.caller());
     switch (endpoint.handler()) {
       case Endpoint.Handler handler ->
           call.run(path, summary, () -> answer(handler, request.get()), this::fail);

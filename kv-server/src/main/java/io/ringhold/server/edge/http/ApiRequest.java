@@ -6,8 +6,11 @@ import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
 import com.google.common.hash.Hashing;
+import io.netty.handler.timeout.IdleStateHandler;
 import io.ringhold.bytes.Bytes;
 import io.ringhold.json.JsonText;
+import io.ringhold.server.edge.login.AuthInterceptor;
+import io.ringhold.server.failure.Errors;
 import io.ringhold.server.request.Caller;
 import io.ringhold.server.shard.Condition;
 import io.ringhold.server.shard.ReadLevel;
@@ -20,8 +23,6 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
@@ -37,6 +38,7 @@ final class ApiRequest {
       Pattern.compile("linearizable|stale|bounded:\\d{1,9}|session:\\d{1,5}:\\d{1,18}:\\d{1,18}");
   private static final Pattern FENCE = Pattern.compile("(?s)(.+):(\\d{1,18})");
   private static final Pattern TAG = Pattern.compile("\"[1-9]\\d{0,17}\"");
+  private static final Pattern NOT_ACCEPTABLE = Pattern.compile("(?i);\\s*q=0(\\.0*)?\\s*(;|$)");
   private static final Pattern UUID_7 =
       Pattern.compile(
           "\"?(\\p{XDigit}{8})-(\\p{XDigit}{4})-7\\p{XDigit}{3}-[89abAB]\\p{XDigit}{3}-\\p{XDigit}{12}\"?");
@@ -46,21 +48,24 @@ final class ApiRequest {
   private final Bytes body;
   private final Caller caller;
 
-  ApiRequest(HttpServerRequest http, Set<String> known, Bytes body, Caller caller) {
+  /// Refuses a request that contains anything which its route does not understand.
+  ApiRequest(HttpServerRequest http, Route route, Bytes body, Caller caller) {
     this.caller = caller;
     this.http = http;
     this.body = body;
     for (String pair : requireNonNullElse(http.query(), "").split("&", -1)) {
-      String[] parts = pair.split("=", 2);
-      if (!pair.isEmpty()
-          && (!known.contains(parts[0])
-              || parts.length < 2
-              || parameters.put(parts[0], decode(parts[1])) != null)) {
-        throw HttpErrors.invalid(
-            "the parameter '%s' is unknown, given twice, or has no '='. This request takes %s"
-                .formatted(parts[0], new TreeSet<>(known)));
+      if (!pair.isEmpty()) {
+        String[] parts = pair.split("=", 2);
+        route.requireParameter(parts[0], parts.length < 2 ? "" : parts[1]);
+        if (parts.length < 2 || parameters.put(parts[0], decode(parts[1])) != null) {
+          throw HttpErrors.invalid(
+              "the parameter '%s' is given twice, or has no '='; nothing was done"
+                  .formatted(parts[0]));
+        }
       }
     }
+    route.requireBody(body.length());
+    route.requireConditions(http.headers());
   }
 
   private static Bytes decode(String text) {
@@ -80,6 +85,22 @@ final class ApiRequest {
     return ((ConnectionBase) http.connection()).channel().eventLoop();
   }
 
+  /// Prepares the next step of a request that takes long.
+  ///
+  /// @throws io.ringhold.server.failure.Failure if the client has gone, or its login has ended
+  void keepAlive() {
+    if (http.response().closed()) {
+      throw Errors.clientHasGone();
+    }
+    AuthInterceptor.recheck();
+    caller.call().memory().shrinksTo(0);
+    // No bytes flow while the node works, so the connection would be closed as idle.
+    var channel = ((ConnectionBase) http.connection()).channel();
+    if (channel.pipeline().get(IdleStateHandler.class) instanceof IdleStateHandler idle) {
+      channel.eventLoop().execute(idle::resetReadTimeout);
+    }
+  }
+
   Bytes body() {
     return body;
   }
@@ -87,7 +108,7 @@ final class ApiRequest {
   /// Returns the body as the value to store. A JSON body is validated and converted to UTF-8.
   Bytes value() {
     Bytes value = body;
-    if (header("Content-Type").startsWith(ApiResponse.JSON)) {
+    if (hasMediaType("Content-Type", ApiResponse.JSON)) {
       value = JsonBody.inUtf8(value);
       var _ = JsonText.parse(value);
     }
@@ -135,6 +156,11 @@ final class ApiRequest {
     };
   }
 
+  /// Returns the value of a flag, or null if the request leaves the choice to the node.
+  @Nullable Boolean choice(String parameter) {
+    return isGiven(parameter) ? flag(parameter) : null;
+  }
+
   boolean isGiven(String parameter) {
     return parameters.containsKey(parameter);
   }
@@ -145,6 +171,13 @@ final class ApiRequest {
 
   String header(String name) {
     return String.join(", ", http.headers().getAll(name));
+  }
+
+  /// Whether a header names exactly this media type, and does not rule it out with `q=0`.
+  boolean hasMediaType(String header, String type) {
+    return Arrays.stream(header(header).split(",", -1))
+        .filter(one -> !NOT_ACCEPTABLE.matcher(one).find())
+        .anyMatch(one -> one.split(";", 2)[0].strip().equalsIgnoreCase(type));
   }
 
   /// Returns a duration parameter in milliseconds, or 0 if it is not given.
@@ -248,11 +281,11 @@ final class ApiRequest {
     return new RequestIdentity(Bytes.wrap(Arrays.copyOf(hash, 16)), 1, 1, issuedAtMs, isTimed);
   }
 
-  /// Refuses the request if it has one of these headers, whose guarantee this endpoint cannot give.
+  /// Refuses the request if it has one of these headers, which this form of it cannot obey.
   void refuse(String advice, String... headers) {
     for (String header : headers) {
       if (has(header)) {
-        throw HttpErrors.invalid("this request does not support %s. %s".formatted(header, advice));
+        throw HttpErrors.unsupported(header, advice);
       }
     }
   }

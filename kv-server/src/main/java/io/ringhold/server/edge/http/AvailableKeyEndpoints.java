@@ -1,5 +1,6 @@
 package io.ringhold.server.edge.http;
 
+import static io.ringhold.server.edge.http.Route.CONTEXT;
 import static io.ringhold.server.failure.BlockingTask.await;
 
 import io.ringhold.available.Change;
@@ -20,8 +21,6 @@ import java.util.stream.Stream;
 
 /// HTTP endpoints for one key of an AVAILABLE keyspace, which can have concurrent values.
 record AvailableKeyEndpoints(NodeHolder nodes) {
-  private static final String CONTEXT = "Ringhold-Context";
-
   /// Whether this class serves the request: it has no STRONG-only option, and it names an AVAILABLE
   /// keyspace or has an AVAILABLE-only option. Throws if it has options of both kinds.
   boolean takes(ApiRequest request) throws InterruptedException {
@@ -85,7 +84,6 @@ record AvailableKeyEndpoints(NodeHolder nodes) {
       throw Errors.wrongMode(
           "in a STRONG keyspace, send this to /api/v1/counters/KEY; nothing was done");
     }
-    request.refuse("A retry is another write", "Idempotency-Key", "If-Match", "If-None-Match");
     if (Stream.of("increment", "add", "remove").filter(request::isGiven).count() != 1) {
       throw HttpErrors.invalid(
           "give one of the parameters increment, add and remove. To store a value, use PUT");
@@ -100,6 +98,11 @@ record AvailableKeyEndpoints(NodeHolder nodes) {
   }
 
   private ApiResponse update(ApiRequest request, Change change) {
+    if (change.removes() && request.has(CONTEXT) && request.header(CONTEXT).isEmpty()) {
+      throw HttpErrors.invalid(
+          "the header %s is empty; nothing was deleted. Send the context that you read, or leave it out to delete what the key has now"
+              .formatted(CONTEXT));
+    }
     var update =
         new AvailableWrite(
             request.keyspace(),

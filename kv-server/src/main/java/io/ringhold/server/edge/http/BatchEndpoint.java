@@ -19,7 +19,6 @@ record BatchEndpoint(NodeHolder nodes) implements Endpoint.Handler {
 
   @Override
   public ApiResponse answer(ApiRequest request) {
-    request.refuse("Put if_version or if_absent into the operations", "If-Match", "If-None-Match");
     Requests requests = nodes.requests();
     StrongWrite batch = batch(request, requests.nowMs().getAsLong());
     StrongWrite.Done done = Result.await(requests.write(request.caller(), batch)).orThrow();
@@ -30,7 +29,7 @@ record BatchEndpoint(NodeHolder nodes) implements Endpoint.Handler {
   static StrongWrite batch(ApiRequest request, long nowMs) {
     var body = JsonFields.of(request.json(), "the body", "operations", "scope");
     StrongWrite.Scope scope =
-        switch (body.text("scope")) {
+        switch (body.name("scope")) {
           case "", "ATOMIC" -> StrongWrite.Scope.ATOMIC;
           case "PER_SHARD" -> StrongWrite.Scope.PER_SHARD;
           default -> throw HttpErrors.invalid("scope must be ATOMIC or PER_SHARD");
@@ -43,7 +42,7 @@ record BatchEndpoint(NodeHolder nodes) implements Endpoint.Handler {
   }
 
   private static Operation operation(JsonText json, ApiRequest request) {
-    Map<String, JsonText> members = json.members();
+    Map<String, JsonText> members = json.distinctMembers();
     if (members.size() == 1 && members.get("put") instanceof JsonText inner) {
       var put = JsonFields.of(inner, "a put", PUT_MEMBERS);
       return new Operation.Put(

@@ -101,8 +101,6 @@ record ClusterEndpoints(NodeHolder nodes) {
   }
 
   private static String name(ApiRequest request) {
-    request.refuse(
-        "Look at the cluster before you retry", "Idempotency-Key", "If-Match", "If-None-Match");
     return new String(request.name().array(), UTF_8);
   }
 

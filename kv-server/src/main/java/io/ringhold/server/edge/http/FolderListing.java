@@ -12,7 +12,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// One page of a directory-style listing of a key prefix. Keys that are equal up to the next `/` or
-/// `:` form one folder. It reads a bounded part of each folder, and skips the rest.
+/// `:` form one folder. It first reads a bounded part of each folder, and [#readOn] the rest.
 ///
 /// @param resume the start of the next page; null after the last one
 record FolderListing(List<Child> children, @Nullable Bytes resume) {
@@ -24,8 +24,8 @@ record FolderListing(List<Child> children, @Nullable Bytes resume) {
   /// @param bytes the size of the key and its values
   record Key(Bytes key, long bytes, long expiresAtMs, boolean leased) implements Child {}
 
-  /// @param complete whether the size covers all keys of the folder
-  record Folder(Bytes prefix, KeyspaceSize size, boolean complete) implements Child {}
+  /// @param rest the start of the keys that the size does not cover; null if it covers all
+  record Folder(Bytes prefix, KeyspaceSize size, @Nullable Bytes rest) implements Child {}
 
   interface Pages {
     PagedScan.Page read(Bytes from, int rows);
@@ -58,19 +58,43 @@ record FolderListing(List<Child> children, @Nullable Bytes resume) {
     }
   }
 
+  /// Whether the size of each folder covers all of its keys.
+  boolean isComplete() {
+    return children.stream().noneMatch(one -> one instanceof Folder open && open.rest() != null);
+  }
+
+  /// Adds one more page of keys to the size of the first folder that is incomplete.
+  FolderListing readOn(Pages pages) {
+    List<Child> more = new ArrayList<>(children);
+    for (int i = 0; i < more.size(); i++) {
+      if (more.get(i) instanceof Folder(var prefix, var size, Bytes rest) && rest != null) {
+        PagedScan.Page page = pages.read(rest, FOLDER_ROWS);
+        KeyspaceSize sum =
+            page.entries().stream()
+                .filter(entry -> entry.key().startsWith(prefix))
+                .map(FolderListing::size)
+                .reduce(size, KeyspaceSize::plus);
+        Bytes left = page.resume() instanceof Bytes next && next.startsWith(prefix) ? next : null;
+        more.set(i, new Folder(prefix, sum, left));
+        break;
+      }
+    }
+    return new FolderListing(more, resume);
+  }
+
   /// Adds an entry to the listing, as a key or to its folder. Returns false if the page is full.
   private static boolean add(List<Child> children, Bytes prefix, UserEntry entry) {
     KeyspaceSize size = size(entry);
     if (!children.isEmpty()
         && children.getLast() instanceof Folder open
         && entry.key().startsWith(open.prefix())) {
-      children.set(children.size() - 1, new Folder(open.prefix(), open.size().plus(size), true));
+      children.set(children.size() - 1, new Folder(open.prefix(), open.size().plus(size), null));
       return true;
     }
     return children.size() < CHILDREN
         && children.add(
             folderOf(entry.key(), prefix) instanceof Bytes folder
-                ? new Folder(folder, size, true)
+                ? new Folder(folder, size, null)
                 : new Key(entry.key(), size.bytes(), entry.expiresAtMs(), entry.leased()));
   }
 
@@ -80,7 +104,7 @@ record FolderListing(List<Child> children, @Nullable Bytes resume) {
     if (!(children.getLast() instanceof Folder open)) {
       return resume;
     }
-    children.set(children.size() - 1, new Folder(open.prefix(), open.size(), false));
+    children.set(children.size() - 1, new Folder(open.prefix(), open.size(), resume));
     return requireNonNull(open.prefix().successorOfPrefix());
   }
 

@@ -3,10 +3,7 @@ package io.ringhold.server.edge.http;
 import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
-import io.grpc.MethodDescriptor;
 import io.quarkus.vertx.http.ManagementInterface;
-import io.ringhold.api.admin.v1.AdminGrpc;
-import io.ringhold.api.v1.KvGrpc;
 import io.ringhold.server.edge.calls.HttpCalls;
 import io.ringhold.server.failure.Errors;
 import io.ringhold.server.failure.Failure;
@@ -23,12 +20,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
 
-/// The router of the HTTP API: it declares all endpoints, and dispatches each request to one.
+/// The router of the HTTP API: it dispatches each request to one of the [Endpoints].
 @Singleton
 class HttpApi {
   static final String ROOT = "/api/v1/";
@@ -38,8 +34,6 @@ class HttpApi {
 
   /// Matches the paths allowed to reach static files. It replaces Quarkus' disabled URL validation.
   private static final Pattern FILE = Pattern.compile("[\\w./-]+");
-
-  private static final String CLUSTER_ID = "Ringhold-Cluster-Id";
 
   private final NodeHolder nodes;
   private final HttpCalls calls;
@@ -60,77 +54,10 @@ class HttpApi {
     this.timing = timing;
     this.calls = calls;
     this.names = new HostAllowlist(host, listed.orElse(List.of()), kubernetes.isPresent());
-    var siblings = new AvailableKeyEndpoints(nodes);
-    var keys = new KeyEndpoints(nodes, siblings);
-    var many = new ManyKeysEndpoints(nodes);
-    var leases = new LeaseEndpoints(nodes);
-    var cluster = new ClusterEndpoints(nodes);
-    addNonBlocking("GET kv/*?key&keyspace&level&pointer&r", KvGrpc.getGetMethod(), keys::get);
-    addNonBlocking(
-        "PUT kv/*?key&keyspace&ttl&fence&attach&w&replace", KvGrpc.getPutMethod(), keys::put);
-    add("POST kv/*?key&keyspace&w&increment&add&remove", KvGrpc.getUpdateMethod(), siblings::post);
-    add("PATCH kv/*?key&keyspace&ttl", KvGrpc.getPutMethod(), keys::patch);
-    addNonBlocking("DELETE kv/*?key&keyspace&fence&w", KvGrpc.getDeleteMethod(), keys::delete);
-    add("POST kv/batch?keyspace&fence", KvGrpc.getBatchMethod(), new BatchEndpoint(nodes));
-    add(
-        "GET kv/range?keyspace&level&prefix&from&to&reverse&limit&cursor&keys_only&snapshot",
-        KvGrpc.getScanMethod(),
-        new RangeEndpoint(nodes));
-    add(
-        "DELETE kv/range?keyspace&prefix&from&to&all&cursor",
-        KvGrpc.getDeleteRangeMethod(),
-        many::deleteRange);
-    // These paths are not below kv/, where they would hide the keys with these names.
-    add("POST txn?keyspace", KvGrpc.getTxnMethod(), new TxnEndpoint(nodes));
-    add(
-        "GET count?keyspace&level&prefix&from&to&cursor&snapshot",
-        KvGrpc.getCountMethod(),
-        many::count);
-    add("POST keys/get?keyspace&level", KvGrpc.getGetManyMethod(), many::get);
-    add("POST keys/delete?keyspace&fence", KvGrpc.getDeleteManyMethod(), many::delete);
-    add(
-        "POST counters/*?key&keyspace&increment&ttl&fence&attach",
-        KvGrpc.getEditMethod(),
-        keys::increment);
-    add(
-        "GET watch?keyspace&key&prefix&from&to&position&after&old_values",
-        KvGrpc.getWatchMethod(),
-        new WatchEndpoint(nodes));
-    add("POST leases/*?key&keyspace&ttl&wait", KvGrpc.getAcquireLeaseMethod(), leases::acquire);
-    add("PUT leases/*?key&keyspace&token", KvGrpc.getRenewLeaseMethod(), leases::renew);
-    add("DELETE leases/*?key&keyspace&token", KvGrpc.getDeleteMethod(), leases::release);
-    add("POST sql", KvGrpc.getSqlMethod(), new SqlEndpoint(nodes));
-    add("GET stats?timeline&events&transactions", AdminGrpc.getStatusMethod(), cluster::stats);
-    add("GET contents", AdminGrpc.getContentsMethod(), _ -> cluster.contents());
-    add("GET locks", AdminGrpc.getLocksMethod(), _ -> cluster.locks());
-    add("GET access", AdminGrpc.getAccessMethod(), _ -> cluster.access());
-    add("GET health", AdminGrpc.getHealthMethod(), _ -> cluster.health());
-    add("GET cluster", AdminGrpc.getClusterMethod(), _ -> cluster.describe());
-    add("GET keyspaces", AdminGrpc.getClusterMethod(), _ -> cluster.keyspaces());
-    add("PUT keyspaces/*", AdminGrpc.getCreateKeyspaceMethod(), cluster::createKeyspace);
-    add("DELETE keyspaces/*", AdminGrpc.getDropKeyspaceMethod(), cluster::dropKeyspace);
-    add("PUT drains/*", AdminGrpc.getDrainNodeMethod(), cluster::drain);
-    add("DELETE drains/*", AdminGrpc.getUndrainNodeMethod(), cluster::undrain);
-    var tree = new TreeEndpoints(nodes);
-    add("GET tree?keyspace&prefix&cursor", KvGrpc.getScanMethod(), tree::level);
-    add("GET tree/size?keyspace&prefix&cursor", KvGrpc.getScanMethod(), tree::size);
-  }
-
-  private void add(String route, MethodDescriptor<?, ?> counterpart, Endpoint.Handler handler) {
-    route(route, counterpart, handler);
-  }
-
-  private void addNonBlocking(
-      String route, MethodDescriptor<?, ?> counterpart, Endpoint.NonBlocking handler) {
-    route(route, counterpart, handler);
-  }
-
-  /// Registers an endpoint for a `route` such as `GET kv/*?key&level`, which lists all parameters.
-  /// It gets the permission, admission control and metrics of the gRPC method `counterpart`.
-  private void route(String route, MethodDescriptor<?, ?> counterpart, Endpoint.Responder handler) {
-    List<String> words = List.of(route.split("[ ?&]", -1));
-    var endpoint = new Endpoint(counterpart, Set.copyOf(words.subList(2, words.size())), handler);
-    endpoints.computeIfAbsent(words.get(1), _ -> new TreeMap<>()).put(words.get(0), endpoint);
+    for (Endpoint endpoint : Endpoints.of(nodes)) {
+      Route route = endpoint.route();
+      endpoints.computeIfAbsent(route.path(), _ -> new TreeMap<>()).put(route.method(), endpoint);
+    }
   }
 
   void register(@Observes Router router) {
@@ -187,8 +114,8 @@ class HttpApi {
     var exchange = new ApiExchange(http, timing.stall());
     try {
       CrossSiteGuard.requireOwnPage(http, names);
-      nodes.clusterId().ifPresent(own -> http.response().putHeader(CLUSTER_ID, own));
-      nodes.requireCluster(http.getHeader(CLUSTER_ID));
+      nodes.clusterId().ifPresent(own -> http.response().putHeader(Route.CLUSTER_ID, own));
+      nodes.requireCluster(http.getHeader(Route.CLUSTER_ID));
       Endpoint endpoint = find(http);
       var channel = ((ConnectionBase) http.connection()).channel();
       Runnable abort = () -> ApiExchange.abort(http);

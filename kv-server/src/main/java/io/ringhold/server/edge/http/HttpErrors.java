@@ -18,10 +18,18 @@ final class HttpErrors {
   static final String NOT_JSON = "NOT_JSON";
   static final String NOT_MERGE_PATCH = "NOT_MERGE_PATCH";
 
+  /// The metadata of a failure, and the member of its problem, with the cursor of unfinished work.
+  static final String CURSOR = "cursor";
+
   private HttpErrors() {}
 
   static Failure invalid(String message) {
     return Errors.invalid("INVALID_REQUEST", message);
+  }
+
+  static Failure unsupported(String header, String advice) {
+    return invalid(
+        "this request does not support %s; nothing was done. %s".formatted(header, advice));
   }
 
   static Failure invalidJson(@Nullable String why) {
@@ -50,7 +58,11 @@ final class HttpErrors {
     problem.put("reason", facts.reason());
     String findOut = ". Retry with the same Idempotency-Key if it had one, or read the key";
     problem.put("detail", facts.message().replace(Errors.FIND_OUT, findOut));
-    problem.put("metadata", facts.metadata());
+    Map<String, String> metadata = new LinkedHashMap<>(facts.metadata());
+    if (metadata.remove(CURSOR) instanceof String cursor) {
+      problem.put(CURSOR, cursor);
+    }
+    problem.put("metadata", metadata);
     ApiResponse reply =
         ApiResponse.of(status, "application/problem+json", ApiResponse.line(problem));
     if (status == 415) {

@@ -9,13 +9,14 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /// Reads and validates the fields of a JSON object in an HTTP request body.
 record JsonFields(Map<String, JsonText> members) {
   private static final String BASE64 = "_base64";
 
   static JsonFields of(JsonText json, String what, String... known) {
-    Map<String, JsonText> members = json.members();
+    Map<String, JsonText> members = json.distinctMembers();
     Optional<String> unknown =
         members.keySet().stream().filter(name -> !List.of(known).contains(name)).findFirst();
     if (json.kind() != JsonText.Kind.OBJECT || unknown.isPresent()) {
@@ -47,6 +48,16 @@ record JsonFields(Map<String, JsonText> members) {
     return get(name, JsonText.Kind.STRING).map(string -> unicode(string, name)).orElse("");
   }
 
+  /// Like [#text], but refuses an empty string, which is usually a variable that was not set.
+  String name(String name) {
+    String text = text(name);
+    if (text.isEmpty() && members.containsKey(name)) {
+      throw HttpErrors.invalid(
+          "'%s' is empty; nothing was done. Give it a value, or leave it out".formatted(name));
+    }
+    return text;
+  }
+
   /// Returns a JSON string's text. It refuses half of a surrogate pair, which UTF-8 cannot encode.
   static String unicode(JsonText string, String name) {
     String text = string.string();
@@ -58,6 +69,11 @@ record JsonFields(Map<String, JsonText> members) {
 
   boolean flag(String name) {
     return get(name, JsonText.Kind.BOOLEAN).map(JsonText::toString).orElse("").equals("true");
+  }
+
+  /// Returns the value of a flag, or null if the request leaves the choice to the node.
+  @Nullable Boolean choice(String name) {
+    return members.containsKey(name) ? flag(name) : null;
   }
 
   /// Returns the value of a field that must be a positive integer, or 0 if the field is missing.

@@ -21,15 +21,19 @@ import io.ringhold.server.shard.Outcome;
 import io.ringhold.server.shard.ReadModifyWrite;
 import io.ringhold.server.time.Deadline;
 import java.util.HashMap;
-import java.util.Locale;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /// HTTP endpoints that read and write one key. AVAILABLE keys go to [AvailableKeyEndpoints].
 record KeyEndpoints(NodeHolder nodes, AvailableKeyEndpoints siblings) {
   /// The size above which a value is parsed on its own thread, so that it holds up no event loop.
   private static final int SMALL_VALUE_BYTES = 16 * 1024;
+
+  private static final Pattern ENTITY_TAG = Pattern.compile("\\*|(W/)?\"[^\"]*\"");
 
   CompletableFuture<ApiResponse> get(ApiRequest request) {
     return byMode(request, () -> siblings.get(request), () -> getStrong(request));
@@ -69,8 +73,12 @@ record KeyEndpoints(NodeHolder nodes, AvailableKeyEndpoints siblings) {
   private ApiResponse shown(ApiRequest request, UserEntry.Found found) {
     UserEntry entry = requireNonNull(found.entry());
     String tag = tag(entry.version());
+    if (request.has(Route.IF_MATCH) && !names(request, Route.IF_MATCH, tag)) {
+      throw Errors.conditionFailed(
+          new Outcome.ConditionFailed(found.receipt(), 0, entry.version()));
+    }
     ApiResponse reply =
-        request.header("If-None-Match").contains(tag)
+        request.has(Route.IF_NONE_MATCH) && names(request, Route.IF_NONE_MATCH, tag)
             ? new ApiResponse(304, Map.of(), Bytes.EMPTY, null)
             : content(entry, request.text("pointer"));
     reply = reply.with("ETag", tag).with("Ringhold-Receipt", ApiResponse.text(found.receipt()));
@@ -79,6 +87,16 @@ record KeyEndpoints(NodeHolder nodes, AvailableKeyEndpoints siblings) {
         : reply
             .with("Ringhold-Expires-At-Ms", entry.expiresAtMs())
             .with("Ringhold-Ttl-Ms", nodes.requests().ttlMsUntil(entry.expiresAtMs()));
+  }
+
+  /// Whether the condition header of a read names the tag. Proxies that compress mark tags as weak.
+  private static boolean names(ApiRequest request, String header, String tag) {
+    List<String> tags =
+        Stream.of(request.header(header).split(",", -1)).map(String::strip).toList();
+    if (!tags.stream().allMatch(ENTITY_TAG.asMatchPredicate())) {
+      throw HttpErrors.invalid(header + " must be *, or versions in double quotes, such as \"7\"");
+    }
+    return tags.contains("*") || tags.contains(tag) || tags.contains("W/" + tag);
   }
 
   private UserEntry.Found read(ApiRequest request) {
@@ -197,7 +215,7 @@ record KeyEndpoints(NodeHolder nodes, AvailableKeyEndpoints siblings) {
   /// replace the value. It detects one by `Content-Type` or by shape, as curl users mislabel it.
   private static JsonText mergePatch(ApiRequest request) {
     JsonText patch = request.json();
-    if (request.header("Content-Type").toLowerCase(Locale.ROOT).contains("json-patch")
+    if (request.hasMediaType("Content-Type", "application/json-patch+json")
         || (patch.kind() == JsonText.Kind.ARRAY
             && patch.elements().stream().allMatch(one -> one.members().containsKey("op")))) {
       throw Errors.invalid(

@@ -12,7 +12,6 @@ import java.util.Map;
 /// HTTP endpoints that acquire, renew and release a lease.
 record LeaseEndpoints(NodeHolder nodes) {
   ApiResponse acquire(ApiRequest request) {
-    request.refuse("A lease is given only if its key is absent", "If-Match", "If-None-Match");
     if (!request.isGiven("ttl")) {
       throw HttpErrors.invalid("a lease needs a time to live, such as ttl=15s");
     }
@@ -54,7 +53,6 @@ record LeaseEndpoints(NodeHolder nodes) {
   }
 
   private static long token(ApiRequest request) {
-    request.refuse("The token is the condition", "If-Match", "If-None-Match");
     if (!request.text("token").matches("\\d{1,18}")) {
       throw HttpErrors.invalid(
           "token must be the number that you got when you acquired the lease with POST");

@@ -14,14 +14,15 @@ record PageCursor(Bytes resume, @Nullable String snapshot) {
   }
 
   /// @param text the cursor that the client has sent; empty for the first page
-  /// @param inSnapshot whether to read a snapshot; all pages must agree, or they would mix states
-  static PageCursor of(String text, boolean inSnapshot) {
+  /// @param inSnapshot whether to read a snapshot, or null to do as the cursor says. All pages must
+  ///   agree, or they would mix states
+  static PageCursor of(String text, @Nullable Boolean inSnapshot) {
     if (text.isEmpty()) {
-      return new PageCursor(Bytes.EMPTY, inSnapshot ? "" : null);
+      return new PageCursor(Bytes.EMPTY, Boolean.TRUE.equals(inSnapshot) ? "" : null);
     }
     String[] parts = text.split("\\.", 2);
     PageCursor cursor = after(decoded(parts[0]), parts.length == 2 ? parts[1] : "");
-    if (inSnapshot != (cursor.snapshot() != null)) {
+    if (inSnapshot != null && inSnapshot != (cursor.snapshot() != null)) {
       throw HttpErrors.invalid(
           "the cursor is damaged, or from a request %s snapshot=true. Repeat the first request, and add only the cursor of the last page"
               .formatted(inSnapshot ? "without" : "with"));

@@ -22,11 +22,14 @@ record RangeEndpoint(NodeHolder nodes) implements Endpoint.Handler {
 
   @Override
   public ApiResponse answer(ApiRequest request) {
-    boolean streams = request.header("Accept").contains(NDJSON);
+    boolean streams = request.hasMediaType("Accept", NDJSON);
     boolean keysOnly = request.flag("keys_only");
     Requests requests = nodes.requests();
     PagedScan.Options options =
-        options(request, requests.cursorTag(), limit(request, streams ? 0 : PAGE_ROWS));
+        options(
+            request,
+            cursor(request, requests.cursorTag()),
+            limit(request, streams ? 0 : PAGE_ROWS));
     PagedScan scan = requests.scan(request.caller(), options).orThrow();
     if (streams) {
       return new ApiResponse(
@@ -58,12 +61,15 @@ record RangeEndpoint(NodeHolder nodes) implements Endpoint.Handler {
     }
   }
 
+  /// Parses the request's cursor. `tag` checks that it is from this cluster.
+  static PageCursor cursor(ApiRequest request, CursorTag tag) {
+    return PageCursor.of(tag.removeFrom(request.text("cursor")), request.flag("snapshot"));
+  }
+
   /// Parses the scan options. The range is the intersection of `prefix`, `from` and `to`, less what
-  /// the pages before `cursor` have covered. `tag` checks that the cursor is from this cluster.
-  static PagedScan.Options options(ApiRequest request, CursorTag tag, long limit) {
+  /// the pages before `cursor` have covered.
+  static PagedScan.Options options(ApiRequest request, PageCursor cursor, long limit) {
     boolean reverse = request.flag("reverse");
-    PageCursor cursor =
-        PageCursor.of(tag.removeFrom(request.text("cursor")), request.flag("snapshot"));
     Bytes resume = cursor.resume();
     Bytes prefix = request.bytes("prefix");
     Bytes from =

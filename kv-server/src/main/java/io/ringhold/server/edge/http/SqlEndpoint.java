@@ -10,20 +10,27 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// Serves `POST sql`: runs an SQL statement, or continues one from its cursor.
+/// Serves `POST sql`: runs an SQL statement until it ends or has a page of rows.
 record SqlEndpoint(NodeHolder nodes) implements Endpoint.Handler {
   @Override
-  public ApiResponse answer(ApiRequest request) throws InterruptedException {
-    request.refuse(
-        "With WHERE version = ... a change is applied at most once",
-        "Idempotency-Key",
-        "If-Match",
-        "If-None-Match");
+  public ApiResponse answer(ApiRequest request) {
     var body =
-        JsonFields.of(request.json(), "the body", "statement", "parameters", "cursor", "snapshot");
+        JsonFields.of(
+            request.json(), "the body", "statement", "parameters", "cursor", "snapshot", "steps");
+    if (request.isGiven("steps") && body.choice("steps") != null) {
+      throw HttpErrors.invalid("give steps in the body or as a parameter, not both");
+    }
     List<JsonText> parameters = body.list("parameters");
-    var statements = nodes.serving().statements();
-    Sql.Result result = statements.run(request.caller(), () -> call(body, parameters));
+    var start =
+        StatementJob.from(
+            nodes.serving().statements(),
+            request.caller(),
+            () -> call(body, parameters),
+            body.text("cursor"));
+    Sql.Result result =
+        StepLoop.of(nodes, request, request.flag("steps") || body.flag("steps"))
+            .run(start)
+            .result();
     Map<String, Object> json =
         new HashMap<>(
             Map.of(
@@ -51,7 +58,7 @@ record SqlEndpoint(NodeHolder nodes) implements Endpoint.Handler {
 
   private static Sql.Call call(JsonFields body, List<JsonText> parameters) {
     List<Value> values = parameters.stream().map(SqlEndpoint::value).toList();
-    return new Sql.Call(body.text("statement"), values, body.text("cursor"), body.flag("snapshot"));
+    return new Sql.Call(body.text("statement"), values, "", body.choice("snapshot"));
   }
 
   private static Value value(JsonText parameter) {

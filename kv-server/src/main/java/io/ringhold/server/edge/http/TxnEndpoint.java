@@ -20,7 +20,6 @@ record TxnEndpoint(NodeHolder nodes) implements Endpoint.Handler {
 
   @Override
   public ApiResponse answer(ApiRequest request) {
-    request.refuse("Put if_version or if_absent into the checks", "If-Match", "If-None-Match");
     Requests requests = nodes.requests();
     Transaction asked = transaction(request, requests.nowMs().getAsLong());
     Transaction.Done done = Result.await(requests.transact(request.caller(), asked)).orThrow();
@@ -76,7 +75,7 @@ record TxnEndpoint(NodeHolder nodes) implements Endpoint.Handler {
   }
 
   private static In<TxnWrite> write(JsonText json, ApiRequest request) {
-    Map<String, JsonText> members = json.members();
+    Map<String, JsonText> members = json.distinctMembers();
     if (members.size() == 1 && members.get("put") instanceof JsonText inner) {
       JsonFields put = item(inner, "a put", List.of("value", "value_base64", "ttl_ms"));
       return new In<>(
@@ -113,7 +112,7 @@ record TxnEndpoint(NodeHolder nodes) implements Endpoint.Handler {
   }
 
   private static String keyspace(JsonFields item, ApiRequest request) {
-    String own = item.text("keyspace");
+    String own = item.name("keyspace");
     return own.isEmpty() ? request.keyspace() : own;
   }
 }

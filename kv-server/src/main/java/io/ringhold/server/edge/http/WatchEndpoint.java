@@ -38,12 +38,11 @@ record WatchEndpoint(NodeHolder nodes) implements Endpoint.Handler {
   }
 
   private Watcher.Options options(ApiRequest request) {
-    PagedScan.Options range = RangeEndpoint.options(request, nodes.requests().cursorTag(), 0);
+    PagedScan.Options range = RangeEndpoint.options(request, new PageCursor(Bytes.EMPTY, null), 0);
     Bytes key = request.bytes("key");
     boolean isOneKey = request.isGiven("key");
-    if (isOneKey
-        && (key.length() == 0 || Stream.of("prefix", "from", "to").anyMatch(request::isGiven))) {
-      throw HttpErrors.invalid("key must not be empty, and does not go with prefix, from or to");
+    if (isOneKey && Stream.of("prefix", "from", "to").anyMatch(request::isGiven)) {
+      throw HttpErrors.invalid("key does not go with prefix, from or to");
     }
     String after = request.text("after");
     if (request.isGiven("after") && !after.matches("\\d{1,18}")) {

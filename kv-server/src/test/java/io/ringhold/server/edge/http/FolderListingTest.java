@@ -66,14 +66,33 @@ class FolderListingTest {
     for (FolderListing.Child child : all(readsPerPage)) {
       switch (child) {
         case FolderListing.Key key -> names.add(key.key());
-        case FolderListing.Folder(var prefix, var size, var complete) -> {
+        case FolderListing.Folder(var prefix, var size, var rest) -> {
           names.add(prefix);
           long has = expected.getOrDefault(prefix, 0);
-          assertThat(size.keys()).isBetween(complete ? has : 1, has);
+          assertThat(size.keys()).isBetween(rest == null ? has : 1, has);
         }
       }
     }
     assertThat(names).containsExactlyElementsOf(expected.keySet());
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 21, 1_021, 2_021, 2_022, 5_000})
+  void readingOnGivesEachFolderAllItsKeysAndNoOthers(int below) {
+    for (String folder : List.of("a/", "b/")) {
+      IntStream.range(0, below).forEach(i -> keys.add(Bytes.utf8(folder + i)));
+    }
+    keys.add(Bytes.utf8("a0"));
+    readsLeft = 100;
+
+    FolderListing level = FolderListing.read(Bytes.EMPTY, Bytes.EMPTY, this::read);
+    while (!level.isComplete()) {
+      level = level.readOn(this::read);
+    }
+
+    assertThat(level.children())
+        .map(child -> child instanceof FolderListing.Folder folder ? folder.size().keys() : 0L)
+        .containsExactly((long) below, 0L, (long) below);
   }
 
   @Test
@@ -82,7 +101,7 @@ class FolderListingTest {
     keys.addAll(List.of(Bytes.utf8("b:1"), Bytes.utf8("b:2")));
     assertThat(all(1_000))
         .hasSize(2)
-        .endsWith(new FolderListing.Folder(Bytes.utf8("b:"), new KeyspaceSize(8, 2), true));
+        .endsWith(new FolderListing.Folder(Bytes.utf8("b:"), new KeyspaceSize(8, 2), null));
     assertThat(rowsRead).isLessThan(2 * FolderListing.FOLDER_ROWS);
   }
 }

@@ -12,12 +12,13 @@ import io.vertx.core.MultiMap;
 import io.vertx.core.http.HttpServerRequest;
 import java.lang.reflect.Proxy;
 import java.util.Arrays;
-import java.util.Set;
 
 /// The part of `FuzzTest` that needs this package.
 public final class HttpFuzz {
-  private static final Set<String> PARAMETERS =
-      Set.of("key", "ttl", "level", "fence", "prefix", "from", "to", "reverse", "cursor");
+  private static final Route ROUTE =
+      Route.of("PUT kv/*?key&ttl&level&fence&prefix=&from=&to=&reverse&cursor=")
+          .withBody()
+          .obeying(Route.IF_MATCH);
 
   private HttpFuzz() {}
 
@@ -46,14 +47,15 @@ public final class HttpFuzz {
     var request =
         new ApiRequest(
             http,
-            PARAMETERS,
+            ROUTE,
             Bytes.wrap(parts[3].getBytes(ISO_8859_1)),
             new Caller(Identity.NODE, false, new LongDeadlineContext()));
     var _ = request.key();
     var _ = request.millis("ttl");
     var _ = request.level();
     var _ = request.condition();
-    var _ = RangeEndpoint.options(request, new CursorTag("id", true), 0);
+    var _ =
+        RangeEndpoint.options(request, RangeEndpoint.cursor(request, new CursorTag("id", true)), 0);
     return BatchEndpoint.batch(request, 0);
   }
 }

@@ -16,7 +16,6 @@ import io.vertx.core.MultiMap;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerRequest;
 import java.lang.reflect.Proxy;
-import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -64,6 +63,7 @@ class TxnEndpointTest {
           {"checks": [{"key": "a", "if_absent": false}]} | exactly one
           {"checks": [{"key": "a", "if_version": 1, "if_value": ""}]} | exactly one
           {"checks": [{"key": "a", "if_version": 0}]} | above 0
+          {"reads": [{"key": "a", "keyspace": ""}]} | is empty
           {"reads": ["a"]} | is a JSON string
           {"writes": [{"put": {"key": "a"}}]} | value_base64
           {"writes": [{"put": {"key": "a", "value": "", "if_absent": true}}]} | has 'if_absent'
@@ -87,7 +87,10 @@ class TxnEndpointTest {
   }
 
   private static Transaction read(String body, String idempotencyKey, long nowMs) {
-    MultiMap headers = MultiMap.caseInsensitiveMultiMap().add("Idempotency-Key", idempotencyKey);
+    MultiMap headers = MultiMap.caseInsensitiveMultiMap();
+    if (!idempotencyKey.isEmpty()) {
+      headers.add("Idempotency-Key", idempotencyKey);
+    }
     var http =
         (HttpServerRequest)
             Proxy.newProxyInstance(
@@ -102,6 +105,11 @@ class TxnEndpointTest {
                     });
     var caller = new Caller(Identity.NODE, false, new LongDeadlineContext());
     return TxnEndpoint.transaction(
-        new ApiRequest(http, Set.of("keyspace"), Bytes.utf8(body), caller), nowMs);
+        new ApiRequest(
+            http,
+            Route.of("POST txn?keyspace").withBody().obeying(Route.IDEMPOTENCY_KEY),
+            Bytes.utf8(body),
+            caller),
+        nowMs);
   }
 }
