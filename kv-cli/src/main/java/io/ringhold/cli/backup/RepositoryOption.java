@@ -34,7 +34,7 @@ final class RepositoryOption {
             : Utf8.text(Files.readAllBytes(keyFile));
     if (key == null) {
       throw Failure.usage(
-          "backups are encrypted: set RINGHOLD_BACKUP_KEY, or give a text file with --key-file. For a new repository, make a key with: openssl rand -base64 32");
+          "backups are encrypted: set RINGHOLD_BACKUP_KEY, or give a text file with --key-file. For a new repository, make a key with: (umask 077; openssl rand -base64 32 >backup.key)");
     }
     return new Repository(Bucket.at(location, console.environment()), key);
   }

@@ -88,7 +88,13 @@ record Prompt(Session session, Suggestions suggestions, Console console) {
     try {
       Files.createDirectories(directory);
       Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwx------"));
-      return Optional.of(directory.resolve("history"));
+      Path file = directory.resolve("history");
+      if (Files.notExists(file)) {
+        Files.createFile(
+            file,
+            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+      }
+      return Optional.of(file);
     } catch (IOException _) {
       return Optional.empty();
     }

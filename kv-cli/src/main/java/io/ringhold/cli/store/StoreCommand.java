@@ -63,7 +63,7 @@ public final class StoreCommand implements Callable<Integer> {
     }
     try (var store =
         LocalStore.open(
-            new DiskFileSystem(),
+            DiskFileSystem.closedToOthers(),
             directory,
             LocalStoreOptions.defaults(),
             EngineListener.NONE,

@@ -11,6 +11,7 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermission;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -20,8 +21,7 @@ import java.util.concurrent.ThreadLocalRandom;
 /// A [Bucket] in a directory, with one file for each object.
 ///
 /// A file is written under a temporary name, synced, closed and only then renamed, because a mount
-/// of an object store may upload it as late as the close. The umask decides who can read it, so
-/// that another user can restore. The content is encrypted.
+/// of an object store may upload it as late as the close. The content is encrypted.
 final class DirectoryBucket implements Bucket {
   private static final String UNFINISHED = "unfinished-";
 
@@ -34,12 +34,23 @@ final class DirectoryBucket implements Bucket {
   private boolean hasDeletedAbandoned;
 
   DirectoryBucket(Path root) {
-    this(root, new DiskFileSystem());
+    this(root, isOpenToOthers(root) ? new DiskFileSystem() : DiskFileSystem.closedToOthers());
   }
 
   DirectoryBucket(Path root, FileSystem disk) {
     this.root = root;
     this.disk = disk;
+  }
+
+  /// Whether other users can read the repository's first object. If so, new objects follow the
+  /// umask, because a backup with some unreadable files is of no use to those who restore from it.
+  private static boolean isOpenToOthers(Path root) {
+    try {
+      return Files.getPosixFilePermissions(root.resolve(Repository.CLUSTER))
+          .contains(PosixFilePermission.OTHERS_READ);
+    } catch (IOException _) {
+      return false; // The repository is new.
+    }
   }
 
   @Override

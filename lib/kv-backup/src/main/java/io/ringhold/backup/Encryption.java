@@ -25,7 +25,7 @@ final class Encryption {
   Encryption(String secret) {
     if (secret.strip().length() < KEY_CHARACTERS_MIN) {
       throw new BackupException(
-          "the key needs at least 32 random characters; make one with: openssl rand -base64 32");
+          "the key needs at least 32 random characters; make one with: (umask 077; openssl rand -base64 32 >backup.key)");
     }
     key = new SecretKeySpec(Hashing.sha256().hashString(secret.strip(), UTF_8).asBytes(), "AES");
   }

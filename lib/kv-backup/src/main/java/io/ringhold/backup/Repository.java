@@ -30,7 +30,7 @@ public final class Repository implements AutoCloseable {
   static final String TABLES = "tables/";
   static final String PARTS = "parts/";
   static final String LOG = "log/";
-  private static final String CLUSTER = "cluster";
+  static final String CLUSTER = "cluster";
 
   /// Matches the object names that backups write: a folder, then the id of a table or backup.
   private static final Pattern OURS =

@@ -10,6 +10,7 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class DirectoryBucketTest extends WithFakeCluster {
   private final FaultyDisk disk = new FaultyDisk();
@@ -155,11 +157,43 @@ class DirectoryBucketTest extends WithFakeCluster {
         .hasMessageContainingAll("permission denied", "the user or the group");
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"", "new/orders"})
+  void aNewRepositoryIsClosedToOthersAndTheUmaskDecidesForItsGroup(String path) throws Exception {
+    String usualFile = mode(Files.createFile(root.resolve("usual")));
+    Path volume = Files.createDirectory(root.resolve("volume"));
+    String usualDirectory = mode(volume);
+    put("a", "1");
+
+    for (int run = 0; run < 2; run++) {
+      repository =
+          new Repository(new DirectoryBucket(volume.resolve(path)), "k".repeat(32), this::now);
+      backUp();
+    }
+
+    assertThat(mode(volume)).isEqualTo(usualDirectory);
+    try (var made = Files.walk(volume)) {
+      assertThat(made.skip(1))
+          .isNotEmpty()
+          .allSatisfy(file ->
+              assertThat(mode(file))
+                  .isEqualTo(
+                      (Files.isDirectory(file) ? usualDirectory : usualFile).substring(0, 6)
+                          + "---"));
+    }
+  }
+
   @Test
-  void theUmaskDecidesWhoCanReadAnObject() throws IOException {
-    files.put("a", new byte[1]);
-    assertThat(Files.getPosixFilePermissions(root.resolve("a")))
-        .isEqualTo(Files.getPosixFilePermissions(Files.createFile(root.resolve("usual"))));
+  void inARepositoryThatIsOpenToOthersTheUmaskDecides() throws IOException {
+    Files.setPosixFilePermissions(
+        Files.createFile(root.resolve(Repository.CLUSTER)),
+        PosixFilePermissions.fromString("rw-r--r--"));
+    new DirectoryBucket(root).put("a", new byte[1]);
+    assertThat(mode(root.resolve("a"))).isEqualTo(mode(Files.createFile(root.resolve("usual"))));
+  }
+
+  private static String mode(Path file) throws IOException {
+    return PosixFilePermissions.toString(Files.getPosixFilePermissions(file));
   }
 
   @Test

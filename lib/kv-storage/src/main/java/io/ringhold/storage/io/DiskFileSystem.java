@@ -9,6 +9,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileAttribute;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.regex.Pattern;
 
@@ -23,24 +25,40 @@ public final class DiskFileSystem implements FileSystem {
   private static final long OPEN_FILES_ASSUMED = 4_096;
 
   private final boolean isScratch;
+  private final boolean isClosedToOthers;
 
   public DiskFileSystem() {
-    this(false);
+    this(/* isScratch= */ false, /* isClosedToOthers= */ false);
   }
 
-  private DiskFileSystem(boolean isScratch) {
+  private DiskFileSystem(boolean isScratch, boolean isClosedToOthers) {
     this.isScratch = isScratch;
+    this.isClosedToOthers = isClosedToOthers;
   }
 
   /// Returns a file system for temporary files that are scanned and need not survive a crash. It
   /// reads ahead and skips file syncs, so a file that is deleted soon never reaches the disk.
   public static DiskFileSystem forScratch() {
-    return new DiskFileSystem(true);
+    return new DiskFileSystem(/* isScratch= */ true, /* isClosedToOthers= */ false);
+  }
+
+  /// Returns a file system whose new files and directories give no permission to other users. The
+  /// umask still decides for the group. It never calls `chmod`, which some mounts refuse.
+  public static DiskFileSystem closedToOthers() {
+    return new DiskFileSystem(/* isScratch= */ false, /* isClosedToOthers= */ true);
+  }
+
+  private FileAttribute<?>[] mode(String closed) {
+    return isClosedToOthers
+        ? new FileAttribute<?>[] {
+          PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(closed))
+        }
+        : new FileAttribute<?>[0];
   }
 
   @Override
   public AppendFile create(Path file) throws IOException {
-    checked(() -> Files.createFile(file));
+    checked(() -> Files.createFile(file, mode("rw-rw----")));
     var created = new DiskAppendFile(file, 0);
     return isScratch ? new Unsynced(created) : created;
   }
@@ -127,7 +145,8 @@ public final class DiskFileSystem implements FileSystem {
     if (parent != null) {
       createDirectories(parent);
     }
-    checked(() -> Files.createDirectories(directory)); // another thread may have been quicker
+    // Another thread may have been quicker.
+    checked(() -> Files.createDirectories(directory, mode("rwxrwx---")));
     if (parent != null) {
       syncDirectory(parent);
     }
