@@ -387,11 +387,12 @@ class CliTest {
   }
 
   @Test
-  void ofTwoRecordsWithTheSameKeyTheLaterOneWins() {
+  void ofTwoRecordsWithTheSameKeyTheLaterOneCanWin() {
     String both = "{\"key\":\"k\",\"value\":\"%d\"}\n";
     String lines = IntStream.range(0, 500).mapToObj(both::formatted).collect(Collectors.joining());
 
-    assertThat(kvReading(lines, "load", "-").exitCode()).isZero();
+    assertThat(kvReading(lines, "load", "-", "--last-wins").out())
+        .contains("replaced by a later record: 499");
 
     assertThat(kv("get", "k").out()).isEqualTo("499");
   }

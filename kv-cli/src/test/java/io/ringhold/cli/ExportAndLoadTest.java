@@ -110,6 +110,15 @@ class ExportAndLoadTest {
     assertThat(directory.toFile().list()).containsExactly("all");
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"all", "all.gz"})
+  void onlyItsOwnerCanReadANewFile(String name) throws IOException {
+    Path file = directory.resolve(name);
+    kv("", "export", file.toString());
+    assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
+        .isEqualTo("rw-------");
+  }
+
   @Test
   void aFileKeepsItsSecondName() throws IOException {
     Path file = Files.writeString(directory.resolve("all"), "old");

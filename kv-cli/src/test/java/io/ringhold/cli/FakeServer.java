@@ -60,6 +60,7 @@ import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -92,6 +93,10 @@ final class FakeServer implements AutoCloseable {
 
   /// A snapshot ends after its first page.
   volatile boolean endsSnapshots;
+
+  /// What a scan meets instead of its page with this number, from 0; null lets it pass.
+  volatile BiFunction<ScanRequest, Integer, @Nullable StatusRuntimeException> scanObstacle =
+      (_, _) -> null;
 
   /// What a watch gets, before its history is gone.
   volatile List<Change> changes = List.of();
@@ -333,6 +338,10 @@ final class FakeServer implements AutoCloseable {
       List<Entry> all = values.stream().limit(limit).toList();
       for (int from = 0; from < all.size(); from += PAGE) {
         int end = Math.min(all.size(), from + PAGE);
+        if (scanObstacle.apply(request, from / PAGE) instanceof StatusRuntimeException error) {
+          observer.onError(error);
+          return;
+        }
         if (endsSnapshots && request.hasSnapshot() && from > 0) {
           observer.onError(
               error(Status.Code.OUT_OF_RANGE, "SNAPSHOT_ENDED", "the snapshot has ended"));

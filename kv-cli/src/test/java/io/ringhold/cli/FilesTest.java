@@ -26,7 +26,8 @@ class FilesTest {
   private static final List<String> AWKWARD =
       List.of(
           "'", "\"", ",", ";", "\t", "\n", "\r", " ", "=", "-", "+", "@", "#", "1", "0", ".",
-          "true", "null", "[]", "{}", "x'ff'", "ü", "😀", "\ufeff", "\0");
+          "true", "null", "[]", "{}", "x'ff'", "ü", "😀", "\ufeff", "\0", "＝", "\\n", ",\n,",
+          "\t\n\t", "1,5", "1e5");
 
   private FakeServer server;
 
@@ -53,6 +54,7 @@ class FilesTest {
         "export --format csv",
         "export --format tsv",
         "export --format csv --columns a,n",
+        "export --format tsv --columns a,n",
         "scan --json"
       })
   void whatIsWrittenLoadsBackToTheSameBytes(String command) {
@@ -62,9 +64,12 @@ class FilesTest {
       Json text = new Json.Text(awkward(random, 0));
       Json value =
           command.contains("--columns") ? Json.object().with("a", text).with("n", -i) : text;
-      records.append(Json.object().with("key", awkward(random, 1)).with("value", value));
+      String key = awkward(random, 1);
+      // Beside columns, a key of several lines can look like several rows, which load refuses.
+      key = command.contains("--columns") ? key.replaceAll("[\r\n]", "-") : key;
+      records.append(Json.object().with("key", key).with("value", value));
     }
-    assertThat(kv(records.toString(), "load -").out()).startsWith("loaded 2,001 ");
+    assertThat(kv(records.toString(), "load - --last-wins").out()).startsWith("loaded 2,001 ");
     String before = kv("", "export").out();
     String written = kv("", command).out();
     server.entries.clear();
@@ -88,6 +93,19 @@ class FilesTest {
         .isEqualTo(
             "key,value,expires_at_ms\n'=a,'@b,\nc,-5,\nd,'-5+1,%d\n",
             server.entries.lastEntry().getValue().getExpiresAtMs());
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"＝", "＋", "－", "＠"})
+  void everyTableGuardsFullWidthSigns(String sign) {
+    kv("", "put %sk %<sv".formatted(sign));
+    assertThat(kv("", "export --format csv").out()).endsWith("'%sk,'%<sv,\n".formatted(sign));
+
+    server.sqlPages = List.of(page("a", sign + "1"));
+    String table = kv("", "sql SELECT --format csv").out();
+    assertThat(table).contains(",'" + sign + "1,");
+    kv(table, "load -");
+    assertThat(server.value("a")).asString(UTF_8).contains("\"" + sign + "1\"");
   }
 
   @Test

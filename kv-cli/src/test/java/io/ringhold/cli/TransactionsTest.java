@@ -291,11 +291,12 @@ class TransactionsTest {
     String[] arguments = (command + ",--json,--snapshot").split(",", -1);
 
     Run given = kv("", arguments);
+    Run usual = kv("", (command + ",--json").split(",", -1));
     server.ignoresSnapshots = true;
     Run ignored = kv("", arguments);
 
     assertThat(given.exitCode()).isZero();
-    assertThat(given.out()).isEqualTo(kv("", (command + ",--json").split(",", -1)).out());
+    assertThat(given.out()).isEqualTo(usual.out());
     assertThat(ignored.exitCode()).isEqualTo(ExitCode.REFUSED);
     assertThat(ignored.err()).contains("SNAPSHOT_UNSUPPORTED");
   }

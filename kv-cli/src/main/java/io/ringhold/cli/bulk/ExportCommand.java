@@ -22,9 +22,9 @@ import io.ringhold.tooling.console.Failure;
 import io.ringhold.tooling.console.Units;
 import io.ringhold.tooling.console.Utf8;
 import io.ringhold.tooling.json.Json;
-import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.zip.GZIPOutputStream;
@@ -44,18 +44,23 @@ import picocli.CommandLine.Parameters;
       "Leases, and the keys that are attached to them, are left out.",
       "A table (--format) has the columns key, value and expires_at_ms.",
       "",
-      "Without --snapshot, it can have some concurrent writes and lack others. FILE appears",
-      "only when it is complete, but a device or a pipe is written to directly. FILE is",
-      "compressed if its name ends in .gz."
+      "It reads one state of a STRONG keyspace, unless you give --no-snapshot or a read level.",
+      "FILE appears only when it is complete, and only you can read a new one. It is compressed if",
+      "its name ends in .gz. A device or a pipe is written to directly; if the export fails, its",
+      "last line says INCOMPLETE."
     })
 public final class ExportCommand extends ClientCommand {
-  private static final byte[] NEWLINE = {'\n'};
+  /// How often an export to a file begins, if it keeps losing its snapshot.
+  private static final int ATTEMPTS_MAX = 3;
 
-  /// The last line of a failed `--snapshot` export. Its open quote makes it invalid JSON and CSV.
-  private static final String INCOMPLETE = "\"INCOMPLETE: kv export --snapshot failed here\n";
+  /// How long an interrupted export waits for the reader of a full pipe to take its last line.
+  private static final Duration LAST_LINE_WAIT = Duration.ofSeconds(2);
 
-  private long leased;
-  private List<String> leftOut = List.of();
+  private boolean hasTakenSnapshot;
+
+  /// @param leased how many keys were left out because they belong to a lease
+  /// @param columnsLeftOut see [TableForm#leftOut]
+  private record Summary(Meter written, long leased, List<String> columnsLeftOut) {}
 
   @Parameters(
       paramLabel = "FILE",
@@ -94,23 +99,81 @@ public final class ExportCommand extends ClientCommand {
         && !connection.json()) {
       console.say("kv: " + file + " gets lines of JSON; for a table, add --format csv or tsv");
     }
-    try (var client = connection.open()) {
-      long expected = keys.isAll() ? entriesAtMost(client) : 0; // of a part nobody knows
-      var written = new Meter(System::nanoTime);
-      try (var progress =
-              connection.json()
-                  ? null
-                  : Progress.start(console, "export", written, () -> fraction(written, expected));
-          var _ = Interruption.then(() -> interrupted(progress, written))) {
-        if (OutputFile.isStdout(file)) {
-          export(client, console.out(), written);
-        } else {
-          OutputFile.write(file, out -> exportToFile(client, out, written));
+    summarize(OutputFile.isStream(file) ? exportOnce() : exportToFile());
+    return ExitCode.OK;
+  }
+
+  /// Exports to a regular file, and begins again if the snapshot ends or a part of it stays away.
+  private Summary exportToFile() throws IOException, InterruptedException {
+    for (int attempt = 1; ; attempt++) {
+      try {
+        return exportOnce();
+      } catch (KvException e) {
+        boolean hasLostSnapshot =
+            e.reason().equals("SNAPSHOT_ENDED")
+                || (hasTakenSnapshot && e.kind() == KvException.Kind.UNAVAILABLE);
+        if (!hasLostSnapshot) {
+          throw e;
+        }
+        if (attempt == ATTEMPTS_MAX) {
+          throw reworded(
+              e,
+              "the export lost its snapshot %d times, so %s was not written; try again when the cluster is whole, or give --no-snapshot: %s"
+                  .formatted(attempt, file, e.getMessage()));
+        }
+        if (!connection.json()) {
+          console.say("kv: the export has lost its snapshot, and begins again");
         }
       }
-      summarize(written);
     }
-    return ExitCode.OK;
+  }
+
+  private Summary exportOnce() throws IOException, InterruptedException {
+    return OutputFile.isStdout(file)
+        ? exportTo(console.out())
+        : OutputFile.write(
+            file,
+            out -> {
+              try (var packed = file.endsWith(".gz") ? new GZIPOutputStream(out, 1 << 16) : out) {
+                return exportTo(packed);
+              }
+            });
+  }
+
+  private Summary exportTo(OutputStream to) throws IOException, InterruptedException {
+    var out = new ExportStream(to);
+    boolean isStream = OutputFile.isStream(file);
+    try (var _ = isStream ? Interruption.then(() -> abortSoon(out)) : null) {
+      try (var client = connection.open()) {
+        Summary summary = exportWithProgress(client, out);
+        out.finish();
+        return summary;
+      } finally {
+        out.abort();
+      }
+    }
+  }
+
+  private static void abortSoon(ExportStream out) {
+    try {
+      var _ = Thread.ofPlatform().daemon().start(out::abort).join(LAST_LINE_WAIT);
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private Summary exportWithProgress(KvClient client, OutputStream out)
+      throws IOException, InterruptedException {
+    long expected = keys.isAll() ? entriesAtMost(client) : 0; // of a part nobody knows
+    var written = new Meter(System::nanoTime);
+    try (var progress =
+            connection.json()
+                ? null
+                : Progress.start(console, "export", written, () -> fraction(written, expected));
+        var _ = Interruption.then(() -> interrupted(progress, written));
+        var scan = scan(client)) {
+      return export(scan, out, written);
+    }
   }
 
   /// Estimates the number of keys for the progress bar, as the sum of the shard leaders' last
@@ -135,63 +198,57 @@ public final class ExportCommand extends ClientCommand {
     console.say("kv: interrupted; " + Units.count(written.done()) + " records were written");
   }
 
-  private void exportToFile(KvClient client, OutputStream to, Meter written) throws IOException {
-    try (var out =
-        new BufferedOutputStream(
-            file.endsWith(".gz") ? new GZIPOutputStream(to, 1 << 16) : to, 1 << 16)) {
-      export(client, out, written);
+  private Summary export(Scan scan, OutputStream out, Meter written) throws IOException {
+    var form = new TableForm(columns);
+    CsvOutput table =
+        format.separator() instanceof Character separator
+            ? new CsvOutput(out, separator, form.header())
+            : null;
+    long leased = 0;
+    while (scan.hasNext()) {
+      var entry = scan.next();
+      if (scan.isLeased(entry)) {
+        leased++;
+        continue;
+      }
+      for (byte[] value : entry.values()) {
+        if (table == null) {
+          out.write(Utf8.bytes(RecordForm.of(entry.key(), value, entry.expiresAt()) + "\n"));
+        } else {
+          table.write(form.row(entry.key(), value, entry.expiresAt()));
+        }
+        written.add(1);
+      }
     }
+    return new Summary(written, leased, form.leftOut());
   }
 
-  private void export(KvClient client, OutputStream out, Meter written) throws IOException {
-    try (var scan = scan(client)) {
-      var form = new TableForm(columns);
-      CsvOutput table =
-          format.separator() instanceof Character separator
-              ? new CsvOutput(out, separator, form.header())
-              : null;
-      while (scan.hasNext()) {
-        var entry = scan.next();
-        if (scan.isLeased(entry)) {
-          leased++;
-          continue;
-        }
-        for (byte[] value : entry.values()) {
-          if (table == null) {
-            out.write(Utf8.bytes(RecordForm.of(entry.key(), value, entry.expiresAt()).toString()));
-            out.write(NEWLINE);
-          } else {
-            table.write(form.row(entry.key(), value, entry.expiresAt()));
-          }
-          written.add(1);
-        }
-      }
-      out.flush();
-      leftOut = form.leftOut();
-    } catch (KvException e) {
-      if (snapshot.isGiven()) {
-        markIncomplete(out, e);
-      }
-      throw e;
-    }
-  }
-
+  /// Scans a snapshot, unless the user declines it or the keyspace is AVAILABLE and so has none.
   private Scan scan(KvClient client) {
-    return snapshot.isGiven()
-        ? client.scanSnapshot(keyspace.name(), keys.range(), /* keysOnly= */ false)
-        : level.scan(client, keyspace.name(), keys.range());
-  }
-
-  /// Appends the [#INCOMPLETE] line, because output to stdout or a pipe cannot be taken back.
-  private static void markIncomplete(OutputStream out, KvException cause) {
-    try {
-      out.write(Utf8.bytes(INCOMPLETE));
-    } catch (IOException e) {
-      cause.addSuppressed(e);
+    if (!snapshot.isDeclined() && !level.isGiven()) {
+      Scan scan = client.scanSnapshot(keyspace.name(), keys.range(), /* keysOnly= */ false);
+      try {
+        var _ = scan.hasNext(); // The first page takes the snapshot.
+        hasTakenSnapshot = true;
+        return scan;
+      } catch (KvException e) {
+        scan.close();
+        if (snapshot.isGiven() || !e.reason().equals("WRONG_MODE")) {
+          throw e;
+        }
+      }
     }
+    return level.scan(client, keyspace.name(), keys.range());
   }
 
-  private void summarize(Meter written) {
+  private static KvException reworded(KvException e, String message) {
+    return new KvException(e.kind(), e.reason(), message, e.metadata(), e);
+  }
+
+  private void summarize(Summary done) {
+    Meter written = done.written();
+    long leased = done.leased();
+    List<String> leftOut = done.columnsLeftOut();
     if (connection.json()) {
       String summary =
           Json.object()

@@ -16,6 +16,7 @@ import io.ringhold.tooling.console.ExitCode;
 import io.ringhold.tooling.console.Failure;
 import io.ringhold.tooling.console.Units;
 import io.ringhold.tooling.json.Json;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
 import org.jspecify.annotations.Nullable;
@@ -40,9 +41,10 @@ import picocli.CommandLine.Parameters;
       "A value expires at \"expires_at_ms\", or after \"ttl\" seconds or \"ttl_ms\". Records that have",
       "expired are skipped.",
       "",
-      "If two records have the same key, the later one is stored. When a shard loses its leader,",
-      "the load waits for the next one. You can load the same file again: it writes the same",
-      "values."
+      "A load stores every record, or fails and says what it would lose, as with two records that",
+      "have the same key. A file is checked before the first write; a pipe is stored up to the",
+      "first such record. When a shard loses its leader, the load waits for the next one. You can",
+      "load the same file again: it writes the same values."
     })
 public final class LoadCommand extends ClientCommand {
   private static final int SHOWN_MAX = 10;
@@ -65,6 +67,11 @@ public final class LoadCommand extends ClientCommand {
       description = "Check the whole file and print its first 10 records. Needs no cluster.")
   private boolean dryRun;
 
+  @Option(
+      names = "--last-wins",
+      description = "Of the records with the same key, keep the last one instead of failing.")
+  private boolean lastWins;
+
   @Mixin private final FormOptions form = new FormOptions();
   @Mixin private final KeyspaceOption keyspace = new KeyspaceOption();
 
@@ -76,20 +83,26 @@ public final class LoadCommand extends ClientCommand {
   @Override
   public Integer call() throws InterruptedException {
     try (var in = InputFile.openUnpacked(file, console.in())) {
-      var reader = new RecordReader(in, form, clock);
       if (dryRun) {
-        dryRun(reader);
+        dryRun(reader(in, LoadRules.USUAL));
       } else {
-        store(in, reader);
+        checkAndStore(in);
       }
     }
     return ExitCode.OK;
   }
 
+  private RecordReader reader(InputFile in, LoadRules rules) {
+    String scratch = console.environment().getOrDefault("TMPDIR", "");
+    Path directory = Path.of(scratch.isEmpty() ? System.getProperty("java.io.tmpdir") : scratch);
+    return new RecordReader(in, new RecordReader.Settings(form, rules, lastWins, directory), clock);
+  }
+
   private void dryRun(RecordReader reader) throws InterruptedException {
     Failure malformed =
-        reader.into((_, record) -> {
+        reader.into(row -> {
           if (reader.records() < SHOWN_MAX) {
+            var record = row.record();
             console.line(RecordForm.of(record.key(), record.value(), record.expiresAt()));
           }
           return true;
@@ -97,7 +110,7 @@ public final class LoadCommand extends ClientCommand {
     console.flush();
     sayNotices(reader);
     if (malformed != null) {
-      throw Failure.usage(malformed.getMessage() + "; nothing was stored");
+      throw nothingStored(malformed);
     }
     console.say(
         connection.json()
@@ -107,12 +120,45 @@ public final class LoadCommand extends ClientCommand {
             : "would load %s records%s".formatted(Units.count(reader.records()), reader.skipped()));
   }
 
-  private void store(InputFile in, RecordReader reader) throws InterruptedException {
+  private static Failure nothingStored(Failure cause) {
+    return Failure.of(cause.exitCode(), cause.getMessage() + "; nothing was stored");
+  }
+
+  private void checkAndStore(InputFile in) throws InterruptedException {
     ClusterMap map;
+    LoadRules rules;
     // With the usual timeout: where there is no cluster at all, the user learns it soon.
     try (var client = connection.open()) {
       map = client.clusterMap();
+      rules = LoadRules.of(client, keyspace.name());
     }
+    InputFile toStore = in;
+    if (in.canBeReadTwice()) {
+      check(in, reader(in, rules));
+      toStore = in.again();
+    }
+    store(toStore, reader(toStore, rules), map);
+  }
+
+  private void check(InputFile in, RecordReader reader) throws InterruptedException {
+    var checked = new Meter(System::nanoTime);
+    Failure malformed;
+    try (var _ =
+        connection.json() ? null : Progress.start(console, "check", checked, in::fractionRead)) {
+      malformed =
+          reader.into(_ -> {
+            checked.add(1);
+            return true;
+          });
+    }
+    if (malformed != null) {
+      sayNotices(reader);
+      throw nothingStored(malformed);
+    }
+  }
+
+  private void store(InputFile in, RecordReader reader, ClusterMap map)
+      throws InterruptedException {
     var stored = new Meter(System::nanoTime);
     try (var client = connection.open(retryFor);
         var progress =
@@ -150,11 +196,12 @@ public final class LoadCommand extends ClientCommand {
               .formatted(Units.duration(retryFor), sentence(error.cause()), count));
     }
     if (malformed != null && stored.done() == 0) {
-      throw Failure.usage(malformed.getMessage() + "; nothing was stored");
+      throw nothingStored(malformed);
     }
     if (malformed != null) {
-      throw Failure.usage(
-          "%s; the %s records before it are stored; correct the line and load the file again, which is safe"
+      throw Failure.of(
+          malformed.exitCode(),
+          "%s; the %s records before it are stored; it is safe to load them again"
               .formatted(malformed.getMessage(), count));
     }
   }

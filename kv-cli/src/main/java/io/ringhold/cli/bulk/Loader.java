@@ -1,20 +1,23 @@
 package io.ringhold.cli.bulk;
 
 import io.ringhold.backup.BulkWriter;
+import io.ringhold.cli.bulk.RecordReader.Row;
 import io.ringhold.cli.display.Meter;
-import io.ringhold.cli.records.RecordForm;
+import io.ringhold.client.AvailableKeyspace;
 import io.ringhold.client.ClusterMap;
 import io.ringhold.client.KvClient;
 import io.ringhold.client.KvException;
 import io.ringhold.client.Operation;
 import io.ringhold.client.Scope;
 import io.ringhold.tooling.console.Failure;
+import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Executors;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// Writes the records of `kv load` as fast as the cluster takes them, through parallel queues. Each
@@ -24,7 +27,8 @@ import org.jspecify.annotations.Nullable;
 /// one wins. A batch is retried under one request id for as long as the client's deadline allows,
 /// so a lost leader only pauses its queues.
 ///
-/// An AVAILABLE keyspace has no batches. Each record is added there to what its key holds.
+/// An AVAILABLE keyspace has no batches. Each record is added there to what its key holds, unless
+/// it replaces an earlier record.
 final class Loader {
   private static final int ATTEMPTS = 5;
 
@@ -35,8 +39,6 @@ final class Loader {
   /// The minimum number of write queues for all shards together. A cluster with fewer shards gets
   /// several queues per shard, or they would idle between batches. A higher minimum gains nothing.
   private static final int QUEUES_MIN = 8;
-
-  private record Numbered(long line, RecordForm.Parsed record) {}
 
   /// Why the load ended early.
   ///
@@ -49,7 +51,7 @@ final class Loader {
   private final Meter stored;
   private final InstantSource clock;
   private final int queuesOfShard;
-  private final BulkWriter<Numbered> queues;
+  private final BulkWriter<Row> queues;
   private volatile @Nullable LoadError error;
 
   Loader(KvClient client, String keyspace, ClusterMap map, Meter stored, InstantSource clock) {
@@ -64,12 +66,11 @@ final class Loader {
   }
 
   /// Queues a record, and blocks while its queue is full. Returns false once the load has failed.
-  boolean add(long line, RecordForm.Parsed record) throws InterruptedException {
-    byte[] key = record.key();
+  boolean add(Row row) throws InterruptedException {
+    byte[] key = row.record().key();
     int queue =
         map.shardOf(key) * queuesOfShard + Math.floorMod(Arrays.hashCode(key), queuesOfShard);
-    return error == null
-        && queues.add(queue, new Numbered(line, record), (long) key.length + record.value().length);
+    return error == null && queues.add(queue, row, (long) key.length + row.record().value().length);
   }
 
   /// Waits until each queued record is stored or has failed. Returns null unless a write failed.
@@ -99,12 +100,12 @@ final class Loader {
                 e));
   }
 
-  private void store(List<Numbered> batch) {
+  private void store(List<Row> batch) {
     Instant now = clock.instant();
     try {
       client.batch(
           keyspace,
-          batch.stream().<Operation>map(numbered -> numbered.record().put(now)).toList(),
+          batch.stream().<Operation>map(row -> row.record().put(now)).toList(),
           Scope.PER_SHARD);
       stored.add(batch.size());
     } catch (KvException e) {
@@ -119,32 +120,37 @@ final class Loader {
     }
   }
 
-  private void storeAvailable(List<Numbered> batch) {
+  private void storeAvailable(List<Row> batch) {
+    var byKey =
+        batch.stream().collect(Collectors.groupingBy(row -> ByteBuffer.wrap(row.record().key())));
     try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
-      batch.forEach(numbered -> threads.execute(() -> storeAvailable(numbered)));
+      // The records of one key stay in order, so that the last one wins.
+      byKey.values().forEach(rows -> threads.execute(() -> rows.forEach(this::storeAvailable)));
     }
     if (error instanceof LoadError(var line, var cause) && line == 0) {
       throw cause;
     }
   }
 
-  private void storeAvailable(Numbered numbered) {
-    if (numbered.record().expiresAt() != null) {
-      String why = "it has a time to live, and the values of an AVAILABLE keyspace have none";
+  private void storeAvailable(Row row) {
+    if (row.record().expiresAt() != null) {
+      String why = LoadRules.NO_TIME_TO_LIVE;
       report(
-          numbered.line(),
-          new KvException(KvException.Kind.REFUSED, "WRONG_MODE", why, Map.of(), null));
+          row.line(), new KvException(KvException.Kind.REFUSED, "WRONG_MODE", why, Map.of(), null));
       return;
     }
     for (int attempt = 1; ; attempt++) {
       try {
-        client.available(keyspace).put(numbered.record().key(), numbered.record().value(), "");
+        AvailableKeyspace values = client.available(keyspace);
+        byte[] key = row.record().key();
+        // The context orders the two writes even if the clocks of their nodes do not.
+        values.put(key, row.record().value(), row.replaces() ? values.get(key).context() : "");
         stored.add(1);
         return;
       } catch (KvException e) {
         // A retry does no harm: equal values show once.
         if (e.kind() != KvException.Kind.INDETERMINATE || attempt == ATTEMPTS) {
-          report(e.kind() == KvException.Kind.REFUSED ? numbered.line() : 0, e);
+          report(e.kind() == KvException.Kind.REFUSED ? row.line() : 0, e);
           return;
         }
       }
@@ -152,17 +158,17 @@ final class Loader {
   }
 
   /// Puts the records of a refused batch one by one, to find the record that caused the refusal.
-  private void storeSingly(List<Numbered> batch) {
-    for (Numbered numbered : batch) {
+  private void storeSingly(List<Row> batch) {
+    for (Row row : batch) {
       try {
-        Operation.Put put = numbered.record().put(clock.instant());
+        Operation.Put put = row.record().put(clock.instant());
         client.put(keyspace, put.key(), put.value(), put.condition(), put.ttl());
         stored.add(1);
       } catch (KvException e) {
         if (e.kind() != KvException.Kind.REFUSED) {
           throw e;
         }
-        report(numbered.line(), e);
+        report(row.line(), e);
       }
     }
   }

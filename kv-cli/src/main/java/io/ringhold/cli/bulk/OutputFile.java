@@ -14,17 +14,18 @@ import java.nio.channels.FileChannel;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Set;
 
-/// Writes a file that is named on the command line, once its content is complete. A file that
-/// exists keeps its owner, group, permissions and links.
+/// Writes a file that is named on the command line, once its content is complete. Only its owner
+/// can read a new file. A file that exists keeps its owner, group, permissions and links.
 final class OutputFile {
   private static final Set<String> STDOUT =
       Set.of("-", "/dev/stdout", "/dev/fd/1", "/proc/self/fd/1");
   private static final int LINKS_MAX = 40;
 
-  interface Content {
-    void writeTo(OutputStream out) throws IOException;
+  interface Content<T> {
+    T writeTo(OutputStream out) throws IOException, InterruptedException;
   }
 
   private OutputFile() {}
@@ -33,18 +34,27 @@ final class OutputFile {
     return STDOUT.contains(name);
   }
 
-  static void write(String name, Content content) throws IOException {
+  /// Whether what is written cannot be taken back, as with stdout, a pipe or a device.
+  static boolean isStream(String name) throws IOException {
+    return isStdout(name) || isStream(behindLinks(name));
+  }
+
+  private static boolean isStream(Path target) throws IOException {
+    return isDescriptor(target) || (Files.exists(target) && !Files.isRegularFile(target));
+  }
+
+  static <T> T write(String name, Content<T> content) throws IOException, InterruptedException {
     Path target = behindLinks(name);
-    if (isDescriptor(target) || (Files.exists(target) && !Files.isRegularFile(target))) {
+    if (isStream(target)) {
       // A rename would put a file in place of a pipe or a device, or of what `3>>log` has opened.
       try (OutputStream out = Files.newOutputStream(target, WRITE, APPEND)) {
-        content.writeTo(out);
+        return content.writeTo(out);
       }
-    } else if (Files.exists(target) && !Files.isWritable(target)) {
-      throw Failure.usage("cannot write " + name + ": permission denied");
-    } else {
-      replace(target, content);
     }
+    if (Files.exists(target) && !Files.isWritable(target)) {
+      throw Failure.usage("cannot write " + name + ": permission denied");
+    }
+    return replace(target, content);
   }
 
   /// Follows symbolic links to the file to write, which need not exist. It stops at `/dev/fd/N`.
@@ -73,19 +83,25 @@ final class OutputFile {
     return directoryOf(path).toRealPath().toString().matches("/dev/fd|/proc/.*/fd");
   }
 
-  private static void replace(Path target, Content content) throws IOException {
+  private static <T> T replace(Path target, Content<T> content)
+      throws IOException, InterruptedException {
     Path part = privateDirectoryIn(directoryOf(target)).resolve("part");
     try (var _ = Interruption.then(() -> discard(part))) {
       if (Files.exists(target)) {
         // The only way in Java to pass an access control list on.
         Files.copy(target, part, COPY_ATTRIBUTES);
+      } else {
+        Files.createFile(
+            part,
+            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
       }
-      fill(part, content);
+      T result = fill(part, content);
       if (!Files.exists(target) || canStandFor(part, target)) {
         Files.move(part, target, ATOMIC_MOVE);
       } else {
         fill(target, out -> Files.copy(part, out));
       }
+      return result;
     } finally {
       discard(part);
     }
@@ -99,13 +115,16 @@ final class OutputFile {
     }
   }
 
-  private static void fill(Path file, Content content) throws IOException {
+  private static <T> T fill(Path file, Content<T> content)
+      throws IOException, InterruptedException {
+    T result;
     try (OutputStream out = Files.newOutputStream(file)) {
-      content.writeTo(out);
+      result = content.writeTo(out);
     }
     try (var written = FileChannel.open(file, WRITE)) {
       written.force(true);
     }
+    return result;
   }
 
   /// Whether `part` can replace `target`: both have the same owner, group, mode and link count.

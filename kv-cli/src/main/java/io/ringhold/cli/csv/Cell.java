@@ -15,8 +15,11 @@ public final class Cell {
   private static final Pattern NUMBER =
       Pattern.compile("-?(0|[1-9]\\d*+)(\\.\\d++)?([eE][+-]?\\d++)?");
   private static final Pattern HASH = Pattern.compile("(?=.{6})\\d++[eE]\\d++");
-  private static final Pattern FORMULA = Pattern.compile("[\t\r]|\\s*+[-=+@]");
+  private static final Pattern FORMULA = Pattern.compile("[\t\r]|\\s*+[-=+@－＝＋＠]");
   private static final Pattern BYTES = Pattern.compile("x'[0-9a-f]++'");
+
+  /// A longer cell is not parsed as JSON: no value can hold it, and its tree could fill the memory.
+  private static final int JSON_CHARS_MAX = 2 << 20;
 
   private Cell() {}
 
@@ -29,6 +32,10 @@ public final class Cell {
   /// far more often a hash than a number, which programs write with a point or a signed exponent.
   public static boolean isHash(String cell) {
     return HASH.matcher(cell).matches();
+  }
+
+  public static boolean spansLines(String cell) {
+    return cell.indexOf('\n') >= 0 || cell.indexOf('\r') >= 0;
   }
 
   public static String text(String cell) {
@@ -89,9 +96,8 @@ public final class Cell {
       return new Json.Flag(Boolean.parseBoolean(cell));
     }
     try {
-      return cell.equals("null") || cell.startsWith("{") || cell.startsWith("[")
-          ? Json.parse(cell)
-          : null;
+      boolean mayBeJson = cell.equals("null") || cell.startsWith("{") || cell.startsWith("[");
+      return mayBeJson && cell.length() <= JSON_CHARS_MAX ? Json.parse(cell) : null;
     } catch (Json.SyntaxException _) {
       return null;
     }

@@ -11,7 +11,8 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// Infers the JSON type of each CSV cell for `kv load`, and warns where SQL would miss a number.
+/// Infers the JSON type of each CSV cell for `kv load`, and refuses a number with two meanings. It
+/// warns where SQL would miss a number.
 ///
 /// Each cell's type is inferred alone. A type for the whole column would need a second pass, or
 /// depend on which rows come first.
@@ -26,10 +27,12 @@ final class ColumnTypes {
   private final Set<String> withNumbers = new HashSet<>();
   private final Map<String, String> firstTexts = new HashMap<>();
   private final Set<String> toldMixed = new HashSet<>();
-  private final Set<String> toldAmbiguous = new HashSet<>();
   private final Notices notices;
   private final @Nullable DecimalMark mark;
   private final boolean mayGroupWithPoints;
+
+  /// In a table of `kv export`, `1e5` is a number and `1,5` is a text.
+  private final boolean mayBeExport;
 
   /// @param texts the columns that `--text` names, whose cells are always stored as strings
   /// @param mark the decimal mark; null if the user has not named it
@@ -39,6 +42,7 @@ final class ColumnTypes {
     this.mark = mark;
     // Spreadsheets separate cells with semicolons in countries that have a decimal comma.
     mayGroupWithPoints = mark == null && header.separator() == ';';
+    mayBeExport = header.mayBeExport();
     for (String text : texts) {
       this.texts.add(Names.require(header.names(), text.strip(), "--text"));
     }
@@ -48,19 +52,18 @@ final class ColumnTypes {
     return texts.contains(column);
   }
 
-  Json member(long line, String column, String cell) {
+  Json member(long line, String column, String cell) throws MalformedException {
     if (isText(column)) {
       return new Json.Text(Cell.text(cell));
     }
     Json member = typed(cell);
+    if (ambiguity(cell, member) instanceof String ambiguity) {
+      throw new MalformedException(
+          "column %s has %s, which %s, or make the column text with --text"
+              .formatted(Names.quoted(column), Names.quoted(cell), ambiguity));
+    }
     if (member instanceof Json.Numeral) {
       withNumbers.add(column);
-      if (!toldAmbiguous.contains(column) && otherMeaning(cell) instanceof String meaning) {
-        toldAmbiguous.add(column);
-        notices.add(
-            "column %s has %s in line %d, which is read as %s"
-                .formatted(Names.quoted(column), Names.quoted(cell), line, meaning));
-      }
     } else if (member instanceof Json.Text && !firstTexts.containsKey(column)) {
       firstTexts.put(
           column,
@@ -88,12 +91,27 @@ final class ColumnTypes {
     return plain instanceof Json.Numeral ? new Json.Text(cell) : plain;
   }
 
-  private @Nullable String otherMeaning(String number) {
-    if (mayGroupWithPoints && THOUSANDS_OR_FRACTION.matcher(number).matches()) {
-      return "a fraction; give --decimal comma if its point groups thousands, or else --decimal point";
+  /// Says why a cell may not mean the member that it was read as, and what to do. Null if it does.
+  private @Nullable String ambiguity(String cell, Json member) {
+    if (cell.isEmpty() || !(cell.charAt(0) == '-' || Character.isDigit(cell.charAt(0)))) {
+      return null;
     }
-    return CODE_OR_NUMBER.matcher(number).matches()
-        ? "a number with an exponent; if it is a code, make the column text with --text"
+    if (mark != null) {
+      return member instanceof Json.Text && !Cell.isHash(cell) && isNumberWithSomeMark(cell)
+          ? "is a number only with the other decimal mark; correct it or --decimal"
+          : null;
+    }
+    if (mayGroupWithPoints && THOUSANDS_OR_FRACTION.matcher(cell).matches()) {
+      return "can have thousands or a fraction; give --decimal comma if its point groups thousands, --decimal point if not";
+    }
+    if (mayBeExport) {
+      return null;
+    }
+    if (member instanceof Json.Numeral && CODE_OR_NUMBER.matcher(cell).matches()) {
+      return "can be a code or a number with an exponent; give --decimal point for a number";
+    }
+    return cell.contains(",") && isNumberWithSomeMark(cell)
+        ? "can be a number; give --decimal comma for 1.234,5, --decimal point for 1,234.5"
         : null;
   }
 

@@ -8,7 +8,6 @@ import io.ringhold.cli.records.JsonFile.Maps;
 import io.ringhold.cli.records.MalformedException;
 import io.ringhold.tooling.console.Failure;
 import java.time.InstantSource;
-import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -37,49 +36,26 @@ public final class FormOptions {
   private String format = "";
 
   @Option(
-      names = "--separator",
-      paramLabel = "CHAR",
-      description = "Tables: what is between cells (default: comma, semicolon, tab or |).")
-  private @Nullable String separator;
-
-  @Option(
-      names = "--columns",
-      paramLabel = "NAME,...",
-      hideParamSyntax = true,
-      split = ",",
-      description = "Tables: the names of the columns, if the file has no header.")
-  private List<String> columns = List.of();
-
-  @Option(
-      names = "--text",
-      paramLabel = "NAME,...",
-      hideParamSyntax = true,
-      split = ",",
-      description = "Tables: columns that are text even where a cell looks like a number.")
-  private List<String> texts = List.of();
-
-  @Option(
-      names = "--decimal",
-      paramLabel = "MARK",
-      description = "Tables: comma for numbers like 1.234,5, or point for 1,234.5.")
-  private @Nullable String decimal;
-
-  @Option(
       names = "--rows",
       paramLabel = "PATH",
       description = "JSON: the member that has the array of rows, such as data or hits.hits.")
   private @Nullable String rowsPath;
 
+  @Mixin private final TableOptions table = new TableOptions();
+  @Mixin private final LossOptions losses = new LossOptions();
   @Mixin private final EncodingOption encoding = new EncodingOption();
 
-  public Source open(InputFile file, InstantSource clock, Notices notices)
+  public InputText text(InputFile file) throws MalformedException {
+    return encoding.text(file);
+  }
+
+  public Source open(InputText text, InstantSource clock, Notices notices)
       throws MalformedException {
-    var rows = new RowMapper(key == null ? null : KeyTemplate.of(key), value, notices);
-    InputText text = encoding.text(file);
+    var rows = new RowMapper(key == null ? null : KeyTemplate.of(key), value, losses, notices);
     String form = format.toLowerCase(Locale.ROOT);
     boolean isTable =
         switch (form) {
-          case "" -> separator != null || !columns.isEmpty() || !text.beginsLikeJson();
+          case "" -> table.implyTable() || !text.beginsLikeJson();
           case "csv", "tsv" -> true;
           case "json", "jsonl", "ndjson", "map" -> false;
           default ->
@@ -94,20 +70,16 @@ public final class FormOptions {
               + (isTable ? "table" : "map"));
     }
     if (isTable) {
-      DecimalMark mark = decimal == null ? null : DecimalMark.of(decimal);
-      String separators = separators(form);
-      Header header =
-          columns.isEmpty()
-              ? Header.find(text.head(), separators, rows.keyColumns(), notices)
-              : Header.given(text.head(), separators, columns);
-      return new TableSource(
-          text, header, rows, new ColumnTypes(header, texts, mark, notices), clock, notices);
+      String separators = form.equals("tsv") ? "\t" : ",;\t|";
+      Header header = table.header(text, separators, rows.keyColumns(), notices);
+      return new TableSource(text, header, table, rows, losses, clock, notices);
     }
-    if (separator != null || !columns.isEmpty() || !texts.isEmpty() || decimal != null) {
+    if (table.areGiven()) {
       throw Failure.usage(
-          "--separator, --columns, --text and --decimal are for CSV and TSV, and this file is read as JSON");
+          "--separator, --quoting, --columns, --header-line, --repeated-header, --text and --decimal are for CSV and TSV, and this file is read as JSON");
     }
-    return new JsonSource(json(text, form.equals("map"), rows), rows, clock, notices);
+    JsonFile file = json(text, form.equals("map"), rows).withOneValueInEachItem();
+    return new JsonSource(file, rows, losses, clock, notices);
   }
 
   private JsonFile json(InputText text, boolean isMap, RowMapper rows) {
@@ -122,16 +94,5 @@ public final class FormOptions {
           "a map has no columns: it takes no --value, and --key only as in 'app/{key}'");
     }
     return new JsonFile(text, Set.of(), Maps.NEVER);
-  }
-
-  private String separators(String form) {
-    return switch (separator) {
-      case null -> form.equals("tsv") ? "\t" : ",;\t|";
-      case "tab", "\\t" -> "\t";
-      case String one when one.length() == 1 && !"\"\r\n".contains(one) -> one;
-      default ->
-          throw Failure.usage(
-              "--separator takes tab, or one character that is no quote and no line end");
-    };
   }
 }

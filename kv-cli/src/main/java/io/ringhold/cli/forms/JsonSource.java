@@ -27,13 +27,21 @@ final class JsonSource implements Source {
   private final RowMapper rows;
   private final InstantSource clock;
   private final Notices notices;
+  private final LossOptions losses;
+  private final Pages pages;
+  private final EtcdConsulParser exports;
   private @Nullable Form form;
+  private boolean isChange;
 
-  JsonSource(JsonFile file, RowMapper rows, InstantSource clock, Notices notices) {
+  JsonSource(
+      JsonFile file, RowMapper rows, LossOptions losses, InstantSource clock, Notices notices) {
     this.file = file;
     this.rows = rows;
     this.clock = clock;
     this.notices = notices;
+    this.losses = losses;
+    pages = new Pages(losses);
+    exports = new EtcdConsulParser(losses, notices);
   }
 
   @Override
@@ -42,10 +50,22 @@ final class JsonSource implements Source {
   }
 
   @Override
+  public boolean isChange() {
+    return isChange;
+  }
+
+  @Override
   public @Nullable List<Parsed> next() throws MalformedException {
     return switch (file.next()) {
-      case null -> null;
-      case JsonFile.Element(var object) -> records(object);
+      case null -> {
+        pages.endFile();
+        exports.requireNoneHeldBack();
+        yield null;
+      }
+      case JsonFile.Element(var object) -> {
+        pages.countEntry();
+        yield records(object);
+      }
       case JsonFile.Pair(var name, var value) -> {
         notices.add("read as a map, in which each name is a key");
         yield renamed(
@@ -53,10 +73,7 @@ final class JsonSource implements Source {
                 Json.object().with("key", name).with("value", value), clock.instant()));
       }
       case JsonFile.Envelope(var object) -> {
-        if (object.get("cursor") != null || new Json.Flag(true).equals(object.get("more"))) {
-          notices.add(
-              "the file has a page of a longer answer; check that you have the other pages too");
-        }
+        pages.endPage(object);
         yield List.of();
       }
     };
@@ -68,19 +85,20 @@ final class JsonSource implements Source {
       form = formOf(lower);
     }
     if (form == Form.OWN && RecordParser.isLeased(lower)) {
-      notices.countLeased();
+      losses.leaveOutLeased(RecordForm.key(lower), notices);
       return List.of();
     }
     return switch (form) {
       case OWN -> {
         List<Parsed> records = RecordParser.parse(lower, clock.instant());
+        isChange = RecordParser.isOfWatch(lower);
         if (lower.get("version") != null) {
           notices.add("the member version is not stored; each key gets a new version");
         }
         yield renamed(records);
       }
-      case ETCD -> renamed(EtcdConsulParser.etcd(lower, notices));
-      case CONSUL -> renamed(EtcdConsulParser.consul(lower, notices));
+      case ETCD -> renamed(exports.etcd(lower));
+      case CONSUL -> renamed(exports.consul(lower));
       case ROWS ->
           List.of(
               rows.parse(

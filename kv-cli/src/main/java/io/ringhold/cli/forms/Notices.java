@@ -5,7 +5,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/// Collects the warnings of `kv load` about a file that still loads, one for each topic.
+/// Collects what `kv load` says about how it has read a file, once for each topic. Whatever would
+/// lose or change data is no notice, but a refusal.
 public final class Notices {
   private final Map<String, String> byTopic = new LinkedHashMap<>();
   private long leased;

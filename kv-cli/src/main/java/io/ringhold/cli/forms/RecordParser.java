@@ -92,7 +92,7 @@ final class RecordParser {
     }
   }
 
-  /// Whether a record belongs to a lease. Loaded without its lease, a lock would never end.
+  /// Whether a record belongs to a lease.
   static boolean isLeased(Json.Struct object) {
     return new Json.Flag(true).equals(object.get("leased")) && object.get("version") != null;
   }
@@ -102,7 +102,7 @@ final class RecordParser {
         && (object.get("receipt") != null || object.get("context") != null);
   }
 
-  private static boolean isOfWatch(Json.Struct object) {
+  static boolean isOfWatch(Json.Struct object) {
     return object.get("deleted") instanceof Json.Flag && object.get("written_at_ms") != null;
   }
 

@@ -8,30 +8,28 @@ import io.ringhold.cli.records.RecordForm;
 import io.ringhold.cli.records.RecordForm.Parsed;
 import io.ringhold.tooling.console.Utf8;
 import io.ringhold.tooling.json.Json;
-import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// Turns a CSV row or JSON object with any field names into a record, by `--key` and `--value`.
 final class RowMapper {
-  /// The duplicate check ends once the keys total this many bytes, enough to find a bad key column.
-  private static final int KEYS_COMPARED_BYTES_MAX = 1 << 18;
-
   private static final Set<String> TIMES = Set.of("ttl", "ttl_ms", "expires_at", "expires_at_ms");
+  private static final Pattern LIKE_AN_EXPIRY =
+      Pattern.compile("(?i:expir|valid.?until|time.?to.?live|^exp$|(^|[^a-z])p?ttl)|[a-z]T(tl|TL)");
 
   private final boolean isAskedFor;
   private final KeyTemplate key;
   private final @Nullable String value;
   private final Notices notices;
-  private final Map<ByteBuffer, Long> linesOfKeys = new HashMap<>();
-  private long keysComparedBytes;
+  private final LossOptions losses;
 
-  RowMapper(@Nullable KeyTemplate key, @Nullable String value, Notices notices) {
+  RowMapper(
+      @Nullable KeyTemplate key, @Nullable String value, LossOptions losses, Notices notices) {
+    this.losses = losses;
     isAskedFor = key != null || value != null;
     this.key = key == null ? KeyTemplate.of("key") : key;
     this.value = value;
@@ -96,12 +94,14 @@ final class RowMapper {
           }
           return column(column, "--key", names, row, bytes);
         });
-    compare(made, line);
+    if (value != null) {
+      requireNoLostExpiry(value, row);
+    }
     Json.Struct members = Json.sorted();
     Json.Struct time = Json.object();
     row.members()
         .forEach((name, member) -> {
-          if (TIMES.contains(name) && !isExpiry(name)) {
+          if (TIMES.contains(name) && isMember(name)) {
             notices.add(
                 name
                     + " sets no time to live in rows of your own; only expires_at_ms beside key does");
@@ -139,14 +139,20 @@ final class RowMapper {
         Names.missing(names, path, option) + MemberPaths.adviceOnRows(row));
   }
 
-  private void compare(byte[] made, long line) {
-    keysComparedBytes += made.length;
-    if (keysComparedBytes <= KEYS_COMPARED_BYTES_MAX
-        && linesOfKeys.putIfAbsent(ByteBuffer.wrap(made), line) instanceof Long first) {
-      notices.add(
-          "twice",
-          "lines %d and %d have the same key %s, and the later row replaces the earlier; --key '{a}/{b}' joins columns"
-              .formatted(first, line, Names.quoted(Utf8.visible(made))));
+  /// Refuses a member that looks like an expiry, if `--value` would drop it.
+  private void requireNoLostExpiry(String value, Json.Struct row) throws MalformedException {
+    for (var member : row.members().entrySet()) {
+      String name = member.getKey();
+      if (LIKE_AN_EXPIRY.matcher(name).find()
+          && !(member.getValue() instanceof Json.Null)
+          && !isExpiry(name)
+          && !losses.drops(name)
+          && !name.equalsIgnoreCase(value)
+          && key.columns().stream().noneMatch(name::equalsIgnoreCase)) {
+        throw new MalformedException(
+            "--value would drop %s, so the value would never expire; give --drop '%s' if that is meant, or write records with key, value and ttl or expires_at_ms"
+                .formatted(Names.quoted(name), name));
+      }
     }
   }
 }

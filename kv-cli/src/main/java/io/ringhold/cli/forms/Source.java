@@ -12,4 +12,10 @@ public sealed interface Source permits JsonSource, TableSource {
 
   /// Returns the line on which the most recently read object or row begins.
   long line();
+
+  /// Whether the most recently read object is a change from `kv watch`, which is meant to replace
+  /// the earlier value of its key.
+  default boolean isChange() {
+    return false;
+  }
 }

@@ -2,6 +2,7 @@ package io.ringhold.cli.forms;
 
 import io.ringhold.cli.csv.Cell;
 import io.ringhold.cli.csv.CsvInput;
+import io.ringhold.cli.forms.TableOptions.RepeatedHeader;
 import io.ringhold.cli.records.InputText;
 import io.ringhold.cli.records.MalformedException;
 import io.ringhold.cli.records.RecordForm;
@@ -25,23 +26,33 @@ final class TableSource implements Source {
   private final ColumnTypes types;
   private final InstantSource clock;
   private final Notices notices;
+  private final LossOptions losses;
+  private final RepeatedHeader repeatedHeader;
   private final boolean hasRecords;
+
+  /// Null if the user or the header says how the file quotes.
+  private final @Nullable QuotingCheck quoting;
 
   TableSource(
       InputText text,
       Header header,
+      TableOptions options,
       RowMapper rows,
-      ColumnTypes types,
+      LossOptions losses,
       InstantSource clock,
       Notices notices)
       throws MalformedException {
     this.text = text;
     this.header = header;
     this.rows = rows;
-    this.types = types;
+    this.losses = losses;
     this.clock = clock;
     this.notices = notices;
-    table = new CsvInput(text, header.separator());
+    types = options.types(header, notices);
+    repeatedHeader = options.repeatedHeader();
+    table = new CsvInput(text, header.separator(), options.quoting());
+    boolean isQuotingKnown = options.namesQuoting() || header.hasQuotes() || header.isExport();
+    quoting = isQuotingKnown ? null : new QuotingCheck(header, table);
     List<String> names =
         header.names().stream()
             .filter(name -> !name.isEmpty())
@@ -71,10 +82,16 @@ final class TableSource implements Source {
     if (cells == null) {
       return null;
     }
+    if (quoting != null && line() >= header.line()) {
+      quoting.check(cells);
+    }
+    if (text.hasEndedWithinLine() && header.isExport()) {
+      losses.partial("the line has no line end, which kv export always writes, so it is cut off");
+    }
     if (line() <= header.line() || cells.stream().allMatch(String::isEmpty)) {
       return List.of();
     }
-    if (cells.equals(header.names())) {
+    if (cells.equals(header.names()) && skipsRepeatedHeader()) {
       notices.add("header", "line %d repeats the header and is skipped".formatted(line()));
       return List.of();
     }
@@ -84,6 +101,21 @@ final class TableSource implements Source {
           "line %d looks like a row of totals, and is read like any other".formatted(line()));
     }
     return List.of(hasRecords ? record(header.named(cells)) : row(header.named(cells)));
+  }
+
+  private boolean skipsRepeatedHeader() throws MalformedException {
+    return switch (repeatedHeader) {
+      case SKIP -> true;
+      case KEEP -> false;
+      case NOT_GIVEN -> {
+        // In a list of words or pairs, a row can well be equal to the header.
+        if (header.width() <= 2 && line() > 1) {
+          throw new MalformedException(
+              "it is equal to the header; give --repeated-header keep if it is data, or --repeated-header skip");
+        }
+        yield true;
+      }
+    };
   }
 
   private Parsed record(Map<String, String> cells) throws MalformedException {
@@ -111,13 +143,15 @@ final class TableSource implements Source {
 
   private Parsed row(Map<String, String> cells) throws MalformedException {
     Json.Struct row = Json.object();
-    cells.forEach((column, cell) -> {
+    for (var named : cells.entrySet()) {
+      String column = named.getKey();
+      String cell = named.getValue();
       if (!cell.isEmpty() || isEmptyText(column)) {
         row.with(
             column,
             rows.isMember(column) ? types.member(line(), column, cell) : new Json.Text(cell));
       }
-    });
+    }
     return rows.parse(
         line(), cells.keySet(), row, name -> Cell.bytes(cells.getOrDefault(name, "")));
   }

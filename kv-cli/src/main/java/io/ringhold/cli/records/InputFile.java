@@ -1,20 +1,26 @@
 package io.ringhold.cli.records;
 
+import static java.util.Objects.requireNonNull;
+
 import io.ringhold.tooling.console.Failure;
 import io.ringhold.tooling.console.Utf8;
 import java.io.BufferedInputStream;
 import java.io.EOFException;
+import java.io.FileInputStream;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.ZipException;
+import org.jspecify.annotations.Nullable;
 
 /// A file named on the command line, or stdin as `-`.
 public final class InputFile implements AutoCloseable {
@@ -24,32 +30,57 @@ public final class InputFile implements AutoCloseable {
 
   private static final int BUFFER_BYTES = 1 << 16;
 
+  /// Where the content begins in a file that can be read twice.
+  private record Start(FileChannel channel, long position) {
+    /// Returns null for a pipe or a terminal.
+    static @Nullable Start of(FileChannel channel) {
+      try {
+        return channel.size() > 0 ? new Start(channel, channel.position()) : null;
+      } catch (IOException _) {
+        return null;
+      }
+    }
+  }
+
   private final String name;
   private final long sizeBytes;
+  private final @Nullable Start start;
   private final CountingStream packed;
   private final InputStream in;
 
-  private InputFile(String name, long sizeBytes, CountingStream packed, InputStream in) {
+  private InputFile(String name, long sizeBytes, @Nullable Start start, InputStream bytes) {
     this.name = name;
     this.sizeBytes = sizeBytes;
-    this.packed = packed;
-    this.in = in;
+    this.start = start;
+    packed = new CountingStream(bytes);
+    in = new BufferedInputStream(packed, BUFFER_BYTES);
+  }
+
+  private InputFile(InputFile file, InputStream unpacked) {
+    name = file.name;
+    sizeBytes = file.sizeBytes;
+    start = file.start;
+    packed = file.packed;
+    in = unpacked;
   }
 
   /// Opens a file without unpacking it.
   public static InputFile open(String name, InputStream stdin) {
     try {
       if (name.equals("-")) {
-        var stream = new CountingStream(stdin);
-        return new InputFile("stdin", -1, stream, new BufferedInputStream(stream, BUFFER_BYTES));
+        Start start = stdin instanceof FileInputStream file ? Start.of(file.getChannel()) : null;
+        return new InputFile("stdin", -1, start, stdin);
       }
       Path path = Path.of(name);
       if (Files.isDirectory(path)) {
         throw Failure.usage(name + " is a directory, not a file");
       }
-      var stream = new CountingStream(Files.newInputStream(path));
-      var buffered = new BufferedInputStream(stream, BUFFER_BYTES);
-      return new InputFile(name, Files.size(path), stream, buffered);
+      if (!Files.isRegularFile(path)) {
+        return new InputFile(name, -1, null, Files.newInputStream(path));
+      }
+      var channel = FileChannel.open(path);
+      return new InputFile(
+          name, channel.size(), Start.of(channel), Channels.newInputStream(channel));
     } catch (FileSystemException e) {
       throw Failure.usage(Failure.reason(e));
     } catch (IOException | InvalidPathException e) {
@@ -59,15 +90,31 @@ public final class InputFile implements AutoCloseable {
 
   /// Opens a file, and unpacks it if its content begins like gzip, whatever its name.
   public static InputFile openUnpacked(String name, InputStream stdin) {
-    InputFile file = open(name, stdin);
+    return open(name, stdin).unpacked();
+  }
+
+  private InputFile unpacked() {
     try {
-      if (!isGzip(file.in)) {
-        return file;
-      }
-      var unpacked = new GZIPInputStream(file.in, BUFFER_BYTES);
-      return new InputFile(file.name, file.sizeBytes, file.packed, unpacked);
+      return isGzip(in) ? new InputFile(this, new GZIPInputStream(in, BUFFER_BYTES)) : this;
     } catch (IOException e) {
-      throw file.unreadable(0, e);
+      throw unreadable(0, e);
+    }
+  }
+
+  /// Whether this is a regular file, also one that the shell has opened as stdin.
+  public boolean canBeReadTwice() {
+    return start != null;
+  }
+
+  /// Returns the unpacked content from its start again, even if the file was renamed or replaced
+  /// meanwhile. Closing either object closes both.
+  public InputFile again() {
+    Start from = requireNonNull(start);
+    try {
+      var bytes = Channels.newInputStream(from.channel().position(from.position()));
+      return new InputFile(name, sizeBytes, from, bytes).unpacked();
+    } catch (IOException e) {
+      throw unreadable(0, e);
     }
   }
 

@@ -26,6 +26,13 @@ public final class InputText extends Reader {
   private final CharBuffer chars = CharBuffer.allocate(BUFFER_SIZE).flip();
   private long decodedLine = 1;
   private long recordChars;
+  private char lastRead = '\n';
+  private boolean isAtEnd;
+
+  /// The start of a text, up to the last line end within its first 64 Ki characters.
+  ///
+  /// @param isCut whether more text may follow
+  public record Head(String text, boolean isCut) {}
 
   /// @param charset the file's encoding, or null to detect it. A byte order mark overrides it
   public InputText(InputFile file, @Nullable Charset charset) throws MalformedException {
@@ -53,12 +60,26 @@ public final class InputText extends Reader {
     return head.isEmpty() || head.startsWith("{") || head.startsWith("[");
   }
 
-  /// Returns the first 64 Ki characters without consuming them.
-  public String head() {
+  /// Returns the start of the text without consuming it.
+  public Head head() {
     while (decode()) {
       // until the buffer is full
     }
-    return chars.toString();
+    String text = chars.toString();
+    // The last place stays free if the next character needs two.
+    boolean isCut = text.length() >= BUFFER_SIZE - 1;
+    int end = isCut ? Math.max(text.lastIndexOf('\n'), text.lastIndexOf('\r')) + 1 : text.length();
+    return new Head(text.substring(0, end), isCut);
+  }
+
+  /// Whether all text has been read, and its last line has no line end.
+  public boolean hasEndedWithinLine() {
+    return isAtEnd && lastRead != '\n' && lastRead != '\r';
+  }
+
+  /// Whether the text that was decoded last has the line with which a failed export ends.
+  public boolean showsFailedExport() {
+    return new String(chars.array()).lines().anyMatch(RecordForm.INCOMPLETE::equals);
   }
 
   /// Marks the start of a record, from which its size limit counts.
@@ -71,14 +92,16 @@ public final class InputText extends Reader {
     if (recordChars > RECORD_CHARS_MAX) {
       throw file.malformed(
           decodedLine,
-          "a record is longer than 16 MiB; look for a quote or bracket before this place that is never closed");
+          "a record is longer than 16 MiB, and a value can have at most 1 MiB; look for a quote or bracket before this place that is never closed");
     }
     if (!chars.hasRemaining() && !decode()) {
+      isAtEnd = true;
       return -1;
     }
     int count = Math.min(length, chars.remaining());
     chars.get(to, offset, count);
     recordChars += count;
+    lastRead = count > 0 ? to[offset + count - 1] : lastRead;
     return count;
   }
 

@@ -2,6 +2,7 @@ package io.ringhold.cli.records;
 
 import static java.util.Objects.requireNonNull;
 
+import io.ringhold.tooling.console.Units;
 import io.ringhold.tooling.json.Json;
 import io.ringhold.tooling.json.JsonStream;
 import io.ringhold.tooling.json.JsonStream.At;
@@ -71,6 +72,7 @@ public final class JsonFile {
   private boolean isAtNextAlready;
   private At at = At.END;
   private long line;
+  private long valuesMax = Long.MAX_VALUE;
 
   /// @param lists the fields, such as `kvs`, in which a wrapping object may have its array of items
   public JsonFile(InputText text, Set<String> lists, Maps maps) {
@@ -90,6 +92,13 @@ public final class JsonFile {
     return new JsonFile(text, Set.of(), Maps.NEVER, new RowsPath(path));
   }
 
+  /// Refuses an item with more values than the largest value of a key can have, 1 MiB of `0,0,0`,
+  /// with some room for the members around it.
+  public JsonFile withOneValueInEachItem() {
+    valuesMax = 600_000;
+    return this;
+  }
+
   /// Returns the line on which the most recently read item begins, even if reading it failed.
   public long line() {
     return line > 0 ? line : json.line();
@@ -104,6 +113,10 @@ public final class JsonFile {
     } catch (Json.SyntaxException e) {
       throw new MalformedException(
           "not JSON: " + e.getMessage() + (json.line() == line() ? "" : " in line " + json.line()));
+    } catch (JsonStream.TooManyValuesException _) {
+      throw new MalformedException(
+          "a record has more than %s JSON values, and a value can have at most 1 MiB; split it into several keys"
+              .formatted(Units.count(valuesMax)));
     }
     Located next = ready.poll();
     if (next == null) {
@@ -115,6 +128,7 @@ public final class JsonFile {
 
   private void step() throws Json.SyntaxException, MalformedException {
     text.beginRecord();
+    json.allowValues(valuesMax);
     line = 0;
     at = isAtNextAlready ? at : json.next();
     isAtNextAlready = false;
@@ -145,10 +159,7 @@ public final class JsonFile {
   }
 
   private Place endOfArray() throws Json.SyntaxException {
-    if (rowsPath != null) {
-      rowsPath.leave(json);
-    }
-    return Place.TOP;
+    return rowsPath == null ? Place.TOP : found(new Envelope(rowsPath.leave(json)), Place.TOP);
   }
 
   private Place outerObject() throws Json.SyntaxException {
@@ -166,6 +177,7 @@ public final class JsonFile {
       json.addTo(outer);
       mayBeMap = mayBeMap && LIKE_A_KEY.matcher(name).find();
       if (mayBeMap) {
+        json.allowValues(valuesMax);
         pairs.add(new Located(begin, new Pair(name, requireNonNull(outer.get(name)))));
         if (json.charactersRead() > LOOK_AHEAD_CHARS) {
           ready.addAll(pairs);

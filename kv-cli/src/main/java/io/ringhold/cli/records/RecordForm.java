@@ -37,6 +37,9 @@ public final class RecordForm {
           "ttl",
           "ttl_ms");
 
+  /// The last line of a failed export. Its open quote makes it invalid as JSON and as CSV.
+  public static final String INCOMPLETE = "\"INCOMPLETE: kv export --snapshot failed here";
+
   /// The lowest accepted expiry, in 1973. A lower one is probably in seconds, so it is refused.
   private static final long EXPIRY_MS_MIN = 100_000_000_000L;
 

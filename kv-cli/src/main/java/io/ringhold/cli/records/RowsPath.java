@@ -8,6 +8,7 @@ import io.ringhold.tooling.json.JsonStream.At;
 final class RowsPath {
   private final String path;
   private int openObjects;
+  private Json.Struct around = Json.object();
 
   /// @param path the names of members, joined by dots
   RowsPath(String path) {
@@ -18,6 +19,7 @@ final class RowsPath {
   void enter(JsonStream json, At outermost) throws Json.SyntaxException, MalformedException {
     String rest = path;
     openObjects = 1;
+    around = Json.object();
     for (At at = outermost == At.OBJECT ? json.next() : At.END; at != At.END; at = json.next()) {
       String name = json.name();
       if (at == At.ARRAY && rest.equalsIgnoreCase(name)) {
@@ -27,7 +29,7 @@ final class RowsPath {
         rest = rest.substring(name.length() + 1);
         openObjects++;
       } else {
-        var _ = json.value();
+        pass(json);
       }
     }
     throw new MalformedException(
@@ -35,11 +37,21 @@ final class RowsPath {
   }
 
   /// Advances the stream from the end of the array of rows to the end of the top-level object.
-  void leave(JsonStream json) throws Json.SyntaxException {
+  /// Returns the texts, numbers and flags that were around the array.
+  Json.Struct leave(JsonStream json) throws Json.SyntaxException {
     for (; openObjects > 0; openObjects--) {
       while (json.next() != At.END) {
-        var _ = json.value();
+        pass(json);
       }
+    }
+    return around;
+  }
+
+  private void pass(JsonStream json) throws Json.SyntaxException {
+    String name = json.name();
+    Json member = json.value();
+    if (!(member instanceof Json.Struct || member instanceof Json.Array)) {
+      around.with(name, member);
     }
   }
 }

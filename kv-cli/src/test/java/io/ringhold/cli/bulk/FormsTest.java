@@ -74,6 +74,19 @@ class FormsTest {
   }
 
   @Test
+  void aTableOfExportWithoutItsLastLineEndIsCutOff() {
+    byte[] cut = "key,value,expires_at_ms\na,1,\nb,2,190000000000".getBytes(UTF_8);
+    assertThat(load(cut)).startsWith("{\"key\":\"a\"").contains("exit 2: stdin line 3", "cut off");
+    assertThat(load(cut, "--partial")).contains("would load");
+  }
+
+  @Test
+  void aValueBeyondTheLimitIsRefusedWithThatLimit() {
+    byte[] file = ("key,value\na," + "x".repeat(1_048_577)).getBytes(UTF_8);
+    assertThat(load(file)).contains("exit 1: stdin line 2", "the limit is 1,048,576");
+  }
+
+  @Test
   void aMapCanBeLongerThanARecord() {
     String value = "x".repeat(10_000);
     String map =
@@ -91,19 +104,26 @@ class FormsTest {
         "{\"value\":|[|nesting depth",
         "'key,value\na,\"'|x|16 MiB",
         "'key,value\na'|,|16,384 cells",
+        "'{\"value\":['|'[],'|600,000 JSON values",
+        "id|',c'|65,536 characters",
         "x|x|no header"
       })
-  void anEndlessRecordIsRefused(String begin, char rest, String cause) {
+  void anEndlessRecordIsRefused(String begin, String rest, String cause) {
     var endless =
         new InputStream() {
+          private int at;
+
           @Override
           public int read() {
-            return rest;
+            at = at == rest.length() ? 0 : at;
+            return rest.charAt(at++);
           }
 
           @Override
           public int read(byte[] to, int offset, int length) {
-            Arrays.fill(to, offset, offset + length, (byte) rest);
+            for (int i = 0; i < length; i++) {
+              to[offset + i] = (byte) read();
+            }
             return length;
           }
         };

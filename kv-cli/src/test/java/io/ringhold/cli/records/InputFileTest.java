@@ -30,7 +30,7 @@ class InputFileTest {
     for (Charset charset : List.of(UTF_8, UTF_16LE)) {
       try (var in = stdin(text.getBytes(charset))) {
         var read = new InputText(in, null);
-        assertThat(text).startsWith(read.head());
+        assertThat(text).startsWith(read.head().text());
         assertThat(read.readAllAsString()).isEqualTo(text);
       }
     }

@@ -4,9 +4,11 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.util.JsonParserDelegate;
 import java.io.IOException;
 import java.io.Reader;
 import java.io.UncheckedIOException;
+import org.jspecify.annotations.Nullable;
 
 /// Pull parser for JSON that may not fit into memory. The caller steps into the outer arrays and
 /// objects, and takes whole values from them. Several values may follow each other.
@@ -28,14 +30,49 @@ public final class JsonStream {
   private static final JsonFactory FACTORY =
       JsonText.STRICT.rebuild().disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES).build();
 
+  /// More values were read than [JsonStream#allowValues] allows.
+  public static final class TooManyValuesException extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+  }
+
+  private final class CountingParser extends JsonParserDelegate {
+    CountingParser(JsonParser parser) {
+      super(parser);
+    }
+
+    @Override
+    public @Nullable JsonToken nextToken() throws IOException {
+      return counted(super.nextToken());
+    }
+
+    @Override
+    public @Nullable JsonToken nextValue() throws IOException {
+      return counted(super.nextValue());
+    }
+
+    private @Nullable JsonToken counted(@Nullable JsonToken token) {
+      if (token != null && (token.isScalarValue() || token.isStructStart()) && --valuesLeft < 0) {
+        throw new TooManyValuesException();
+      }
+      return token;
+    }
+  }
+
   private final JsonParser parser;
+  private long valuesLeft = Long.MAX_VALUE;
 
   public JsonStream(Reader text) {
     try {
-      parser = FACTORY.createParser(text);
+      parser = new CountingParser(FACTORY.createParser(text));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
+  }
+
+  /// Limits how many values, nested ones included, are read from here on. A short value takes some
+  /// forty times its length in memory, so a limit on the length of the text is not enough.
+  public void allowValues(long count) {
+    valuesLeft = count;
   }
 
   /// Moves to the next value and returns its kind, or `END` at the end of an array, object or text.
