@@ -22,7 +22,7 @@ def go_lines(directory: Path) -> list[str]:
 
 
 def test_the_baselines_are_there() -> None:
-    assert {"e540eb60", "5de6adce"} <= set(RELEASES)
+    assert {"e540eb60", "5de6adce", "1facf278"} <= set(RELEASES)
 
 
 @pytest.mark.parametrize("release", RELEASES)

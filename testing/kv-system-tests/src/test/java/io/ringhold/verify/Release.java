@@ -30,7 +30,7 @@ record Release(String commit) {
               .toList();
       assertThat(commits)
           .as("the releases in testing/compatibility/")
-          .contains("70cc97b6", "282af6ef", "e540eb60", "5de6adce");
+          .contains("70cc97b6", "282af6ef", "e540eb60", "5de6adce", "1facf278");
       return commits.stream().map(Release::new).toList();
     }
   }

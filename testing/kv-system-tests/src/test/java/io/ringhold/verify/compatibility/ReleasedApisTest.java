@@ -69,7 +69,7 @@ final class ReleasedApisTest {
   void theBaselinesAreThere() throws IOException {
     assertThat(Baseline.all())
         .extracting(Baseline::toString)
-        .contains("70cc97b6", "282af6ef", "e540eb60", "5de6adce");
+        .contains("70cc97b6", "282af6ef", "e540eb60", "5de6adce", "1facf278");
     assertThat(Baseline.documents(CHECKOUT.resolve("testing/compatibility/70cc97b6/api")))
         .hasSize(5);
     assertThat(Baseline.documents(CHECKOUT.resolve("testing/compatibility/282af6ef/api")))
