@@ -78,6 +78,9 @@ spec:
           spec:
             description: "The cluster that you want. The operator changes the cluster step by step until it is like this. The status says what it is doing."
             properties:
+              allowUnauthenticated:
+                description: "If true, a new cluster gets no TLS, and whoever reaches a member can read and change everything. A cluster that already runs without TLS stays so, even if this is not set."
+                type: "boolean"
               external:
                 description: "Opens the gRPC port to clients outside of Kubernetes, through the Service NAME-external. It needs tls. Put the address that these clients use into tls.additionalHosts. No member restarts."
                 properties:
@@ -2771,7 +2774,7 @@ spec:
                 - message: "storage.nodeLabels takes labels that name one machine. With that of a zone, region or rack, volumes that still have their data would be deleted"
                   rule: "!has(self.nodeLabels) || self.nodeLabels.all(k, !k.lowerAscii().matches('zone|region|rack'))"
               tls:
-                description: "Encrypts everything that the members send and receive, and asks callers who they are. tls: {} is enough: the operator then makes and renews the certificates. If not set, whoever reaches a member can read and change everything. To add it to a running cluster, see allowPlaintext. You cannot remove it."
+                description: "Encrypts everything that the members send and receive, and asks callers who they are. With tls: {} the operator makes and renews the certificates. It sets that in a new cluster, unless allowUnauthenticated is true. To add it to a running cluster, see allowPlaintext. You cannot remove it."
                 properties:
                   additionalHosts:
                     description: "More DNS names and IPv4 addresses for the members' certificate, such as that of a load balancer. The members use the new certificate within two minutes, without a restart."
@@ -2855,8 +2858,10 @@ spec:
               rule: "!has(self.image.digest) || !has(oldSelf.image.digest) || self.version == oldSelf.version || self.image.digest != oldSelf.image.digest"
             - message: "you cannot remove tls or change its secretName; you can change what is in the Secret"
               rule: "!has(oldSelf.tls) || (has(self.tls) && has(self.tls.secretName) == has(oldSelf.tls.secretName) && (!has(self.tls.secretName) || self.tls.secretName == oldSelf.tls.secretName))"
-            - message: "tls would lock out the applications that use this cluster now. Add it with allowPlaintext: true, and set that to false when they all use TLS"
-              rule: "has(oldSelf.tls) || !has(self.tls) || self.tls.allowPlaintext"
+            - message: "allowUnauthenticated is for a cluster without tls, so remove it. To let callers without TLS into a cluster that has tls, set tls.allowPlaintext"
+              rule: "!has(self.tls) || !has(self.allowUnauthenticated) || !self.allowUnauthenticated"
+            - message: "this change of allowUnauthenticated alone would not protect the cluster. Add tls with allowPlaintext: true in the same change"
+              rule: "has(self.tls) || (has(self.allowUnauthenticated) ? self.allowUnauthenticated || (has(oldSelf.allowUnauthenticated) && !oldSelf.allowUnauthenticated) : !has(oldSelf.allowUnauthenticated))"
             - message: "external needs tls without allowPlaintext, or everybody outside could read and change all data"
               rule: "!has(self.external) || (has(self.tls) && !self.tls.allowPlaintext)"
             - message: "restoreFrom is only for a new cluster; for a running one use kv backup restore"
@@ -3013,6 +3018,21 @@ spec:
               recovery:
                 description: "What has become of the last spec.recover."
                 properties:
+                  cancellations:
+                    description: "The plans that are no longer requested, but that a member may have stored. The operator cancels them until none can be carried out."
+                    items:
+                      properties:
+                        expiryTime:
+                          description: "When the confirmation has expired even on a member that has not heard of the cancellation."
+                          type: "string"
+                        message:
+                          description: "Why its request has ended."
+                          type: "string"
+                        planId:
+                          description: "Id of the plan."
+                          type: "string"
+                      type: "object"
+                    type: "array"
                   message:
                     description: "What it waits for, or why it was refused."
                     type: "string"
@@ -3020,8 +3040,9 @@ spec:
                     description: "Id of the plan."
                     type: "string"
                   state:
-                    description: "How far the recovery has come.\nRequested: The operator asks the surviving members, and none has accepted the plan yet.\nConfirmed: The surviving members carry out the plan.\nRefused: The plan was refused, was cancelled or has expired. The operator no longer sends it.\nRecovered: The recovery is complete, and the cluster runs under a new cluster id."
+                    description: "How far the recovery has come.\nRequested: The operator asks the surviving members, and none has accepted the plan yet.\nConfirmed: The surviving members carry out the plan.\nCancelling: The request has ended, but a member may have stored the plan. The operator cancels it.\nRefused: The plan was refused, was cancelled or has expired. No member can begin to carry it out.\nRecovered: The recovery is complete, and the cluster runs under a new cluster id."
                     enum:
+                    - "Cancelling"
                     - "Confirmed"
                     - "Recovered"
                     - "Refused"
@@ -3100,6 +3121,8 @@ spec:
           rule: "size(self.metadata.name) <= 40"
         - message: "spec.maintenance names members, as CLUSTER-0"
           rule: "self.spec.maintenance.all(p, p.startsWith(self.metadata.name + '-'))"
+        - message: "spec.tls would lock out the applications that use this cluster now. Add it with allowPlaintext: true, and set that to false when they all use TLS"
+          rule: "has(oldSelf.spec.tls) || !has(self.spec.tls) || self.spec.tls.allowPlaintext || !has(oldSelf.status) || !has(oldSelf.status.clusterId)"
     served: true
     storage: true
     subresources:
@@ -4729,8 +4752,11 @@ metadata:
   labels: {app.kubernetes.io/name: kv-operator, app.kubernetes.io/part-of: ringhold}
 rules:
 - apiGroups: [ringhold.io]
-  resources: [kvclusters, kvbackups, kvbackupschedules]
+  resources: [kvbackups, kvbackupschedules]
   verbs: [get, list, watch]
+- apiGroups: [ringhold.io]
+  resources: [kvclusters]
+  verbs: [get, list, watch, patch]
 - apiGroups: [ringhold.io]
   resources: [kvkeyspaces, kvroles, kvusers]
   verbs: [get, list, watch, patch, update]

@@ -14,5 +14,6 @@ spec:
   storage:
     size: 2Gi
     whenDeleted: Delete
+  tls: {} # encrypts everything and asks callers who they are; to do without, write allowUnauthenticated: true instead
   topology:
     hosts: Ignored # one pod needs no anti-affinity, for which GKE Autopilot would demand 500m of CPU

@@ -31,9 +31,9 @@ spec:
     # nodeLabels: [example.org/node]  the keys of the labels by which your storage driver ties a volume to one machine
     # -- What happens to the volumes when the KvCluster is deleted: Retain or Delete.
     whenDeleted: Retain
-  # -- Encrypts everything and asks callers who they are: docs/operate/security.md. Can be added later, but not removed. null: everybody who reaches a pod may do
-  # everything.
+  # -- Encrypts everything and asks callers who they are: docs/operate/security.md. Can be added later, but not removed.
   tls: {}
+  # allowUnauthenticated: true           no TLS: everybody who reaches a pod may do everything. `tls: null` means the same
   # external: {type: LoadBalancer}       gRPC from outside of Kubernetes. Put its DNS name into tls.additionalHosts
   # -- How the pods are spread over zones and over machines: Required, Preferred or Ignored. With Preferred, the scheduler may still put
   # a majority into one zone. With `zones: Required`, a new cluster needs three zones. For an existing cluster, also set `minZones: 3`.
@@ -55,7 +55,7 @@ spec:
   # hibernated: false                    if true, all pods stop and the volumes stay
 
 networkPolicy:
-  # -- Keep this on if spec.tls is not set: whoever reaches the ports can then read and change all data.
+  # -- Keep this on if the cluster has no TLS: whoever reaches the ports can then read and change all data.
   enabled: true
   # -- Who can use the cluster (ports 7400 and 7600). Same format as `from` of a NetworkPolicy. Default: the pods of the same namespace.
   clients:

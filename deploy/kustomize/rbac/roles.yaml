@@ -6,8 +6,11 @@ metadata:
   labels: {app.kubernetes.io/name: kv-operator, app.kubernetes.io/part-of: ringhold}
 rules:
 - apiGroups: [ringhold.io]
-  resources: [kvclusters, kvbackups, kvbackupschedules]
+  resources: [kvbackups, kvbackupschedules]
   verbs: [get, list, watch]
+- apiGroups: [ringhold.io]
+  resources: [kvclusters]
+  verbs: [get, list, watch, patch]
 - apiGroups: [ringhold.io]
   resources: [kvkeyspaces, kvroles, kvusers]
   verbs: [get, list, watch, patch, update]

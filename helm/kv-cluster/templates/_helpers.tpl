@@ -25,3 +25,8 @@ app.kubernetes.io/component: server
 {{- define "kv-cluster.version" -}}
 {{- default .Chart.AppVersion .Values.spec.version }}
 {{- end }}
+
+{{- /* "true" if the cluster has TLS, else empty. Both allowUnauthenticated: true and tls: null decline it. */}}
+{{- define "kv-cluster.hasTls" -}}
+{{- if not (dig "allowUnauthenticated" (not (kindIs "map" .Values.spec.tls)) .Values.spec) }}true{{ end }}
+{{- end }}

@@ -1,5 +1,5 @@
 {{- $name := include "kv-cluster.name" . }}
-{{- if and (or .Values.ingress.host .Values.httpRoute.parentRefs) (not (kindIs "map" .Values.spec.tls)) }}
+{{- if and (or .Values.ingress.host .Values.httpRoute.parentRefs) (not (include "kv-cluster.hasTls" .)) }}
 {{- fail "ingress and httpRoute need spec.tls: without it, everybody who reaches them can read and delete all data" }}
 {{- end }}
 {{- if .Values.ingress.host }}

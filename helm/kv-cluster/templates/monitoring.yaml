@@ -19,7 +19,7 @@ spec:
   - port: management
     path: /q/metrics
     interval: {{ .Values.metrics.podMonitor.interval }}
-    {{- if hasKey .Values.spec "tls" }}
+    {{- if include "kv-cluster.hasTls" . }}
     scheme: https
     # By address, for which the certificates are not made out.
     tlsConfig: {insecureSkipVerify: true}

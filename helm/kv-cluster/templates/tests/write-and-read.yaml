@@ -45,7 +45,7 @@ spec:
       value: {{ include "kv-cluster.name" . }}:7400
     - name: XDG_STATE_HOME
       value: /tmp
-    {{- if hasKey .Values.spec "tls" }}
+    {{- if include "kv-cluster.hasTls" . }}
     - {name: RINGHOLD_CACERT, value: /tls/ca.crt}
     - {name: RINGHOLD_CERT, value: /tls/tls.crt}
     - {name: RINGHOLD_CERT_KEY, value: /tls/tls.key}
@@ -60,11 +60,11 @@ spec:
       [[ $read == "it works" ]]
     volumeMounts:
     - {name: tmp, mountPath: /tmp}
-    {{- if hasKey .Values.spec "tls" }}
+    {{- if include "kv-cluster.hasTls" . }}
     - {name: tls, mountPath: /tls, readOnly: true}
     {{- end }}
   volumes:
-  {{- if hasKey .Values.spec "tls" }}
+  {{- if include "kv-cluster.hasTls" . }}
   - name: tls
     secret: {secretName: {{ dig "tls" "secretName" (printf "%s-tls" (include "kv-cluster.name" .)) .Values.spec }}}
   {{- end }}

@@ -1,7 +1,11 @@
 # What the operator does in a namespace that it looks after: a ClusterRole for all of them, or a Role in each.
 - apiGroups: [ringhold.io]
-  resources: [kvclusters, kvbackups, kvbackupschedules]
+  resources: [kvbackups, kvbackupschedules]
   verbs: [get, list, watch]
+# A new cluster gets spec.tls.
+- apiGroups: [ringhold.io]
+  resources: [kvclusters]
+  verbs: [get, list, watch, patch]
 # They get a finalizer.
 - apiGroups: [ringhold.io]
   resources: [kvkeyspaces, kvroles, kvusers]

@@ -1,5 +1,7 @@
 package io.ringhold.operator;
 
+import static java.util.Objects.requireNonNull;
+
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
@@ -32,6 +34,7 @@ import io.ringhold.operator.plan.Operation;
 import io.ringhold.operator.plan.Plan;
 import io.ringhold.operator.plan.Planner;
 import io.ringhold.operator.plan.Recovery;
+import io.ringhold.operator.plan.RecoveryCancellation;
 import io.ringhold.operator.report.EventRecorder;
 import io.ringhold.operator.report.OperatorMeters;
 import io.ringhold.operator.report.StatusReport;
@@ -154,6 +157,7 @@ public final class KvClusterReconciler implements Reconciler<KvCluster> {
     if (waitedLong
         || !(next.action() instanceof Action.Nothing)
         || !BackgroundWrites.of(cached).isEmpty()
+        || !RecoveryCancellation.due(cached, expected.recovery).isEmpty()
         || !same(cached.status(), expected)) {
       return Optional.empty();
     }
@@ -192,6 +196,9 @@ public final class KvClusterReconciler implements Reconciler<KvCluster> {
     if (outcome.recovery() != null) {
       status.recovery = outcome.recovery();
     }
+    for (Action.CancelRecovery cancel : RecoveryCancellation.due(seen, status.recovery)) {
+      status.recovery = cancel(id, seen, requireNonNull(status.recovery), cancel);
+    }
     restoreJobs.advance(seen, status);
     meters.cluster(seen, status);
     Duration requeueDelay = error == null ? plan.requeueDelay() : AFTER_FAILURE;
@@ -204,7 +211,7 @@ public final class KvClusterReconciler implements Reconciler<KvCluster> {
   }
 
   /// @param error why the step could not be done
-  /// @param recovery the answer to the confirmation or cancellation of a recovery
+  /// @param recovery the answer to the confirmation of a recovery
   private record Outcome(@Nullable String error, @Nullable RecoveryStatus recovery) {
     static final Outcome NONE = new Outcome(null, null);
   }
@@ -223,7 +230,7 @@ public final class KvClusterReconciler implements Reconciler<KvCluster> {
       actuator.act(seen, action);
       meters.acted(action);
       LOG.log(Level.INFO, "{0}: {1}", id, describe(action));
-      return new Outcome(null, Recovery.succeeded(action));
+      return new Outcome(null, Recovery.succeeded(seen, action));
     } catch (AdminCallException e) {
       meters.refused(e.reason());
       boolean mayBeStored = confirmations.recordFailure(seen, action, e.isUnanswered());
@@ -244,6 +251,21 @@ public final class KvClusterReconciler implements Reconciler<KvCluster> {
       meters.failed();
       LOG.log(Level.WARNING, "{0}: {1} failed: {2}", id, describe(action), e.getMessage());
       return new Outcome(e.getStatus() == null ? e.getMessage() : e.getStatus().getMessage(), null);
+    }
+  }
+
+  /// Sends a cancellation, and returns `status.recovery` after it. A failure is no error of the
+  /// round, because it is expected for as long as no member that answers has stored the plan.
+  private RecoveryStatus cancel(
+      ResourceID id, ObservedState seen, RecoveryStatus before, Action.CancelRecovery action) {
+    try {
+      actuator.act(seen, action);
+      meters.acted(action);
+      LOG.log(Level.INFO, "{0}: {1}", id, action);
+      return RecoveryCancellation.succeeded(before, action);
+    } catch (AdminCallException e) {
+      return RecoveryCancellation.failed(
+          before, action, e.reason(), String.valueOf(e.getMessage()), seen.now());
     }
   }
 

@@ -12,6 +12,8 @@ import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.ringhold.operator.api.KvCluster;
 import io.ringhold.operator.objects.ArgoCd;
+import io.ringhold.operator.objects.ClaimMark;
+import io.ringhold.operator.objects.ClusterInfo;
 import io.ringhold.operator.objects.KubeView;
 import io.ringhold.operator.objects.ResourceNames;
 import io.ringhold.operator.objects.StatefulSets;
@@ -99,12 +101,15 @@ record Converged(KvCluster cluster) {
                     storage,
                     storage.bytes(),
                     new KubeView.Expansion.Possible(""),
-                    false)),
+                    false,
+                    false,
+                    false,
+                    Set.of(ClaimMark.TLS_BY_DEFAULT))),
             List.of(new KubeView.Machine(MACHINE, Map.of(), "", false)),
             true,
             new KubeView.Tls(null, issuers, stage(), KubeView.Tls.SPREAD, List.of(), List.of()));
     all.addAll(TlsObjects.of(cluster, kube, NOW));
-    all.addAll(SupportObjects.around(cluster, kube.machines(), "id"));
+    all.addAll(SupportObjects.around(cluster, kube.machines(), ClusterInfo.founded("id")));
     cluster.setStatus(
         StatusReport.of(
             new ObservedState(NOW, cluster, kube, view(Set.of())),
@@ -153,6 +158,7 @@ record Converged(KvCluster cluster) {
         .withNamespace(cluster.getMetadata().getNamespace())
         .withLabels(ResourceNames.selector(cluster))
         .addToAnnotations(ArgoCd.SYNC_OPTIONS, "Prune=false,Delete=false")
+        .addToAnnotations(ClaimMark.TLS_BY_DEFAULT.annotation(), "true")
         .addToAnnotations(ResourceNames.STORE, "disk of " + member(ordinal))
         .addToAnnotations(
             ResourceNames.STORAGE, VolumeSpec.of(cluster.getSpec().storage).annotation())

@@ -1,6 +1,7 @@
 package io.ringhold.operator;
 
 import static io.ringhold.operator.observe.Resources.context;
+import static java.util.Objects.requireNonNull;
 import static java.util.stream.Collectors.counting;
 import static java.util.stream.Collectors.groupingBy;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -21,8 +22,10 @@ import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.ringhold.operator.act.Actuator;
 import io.ringhold.operator.api.KvCluster;
 import io.ringhold.operator.api.KvClusterSpec;
+import io.ringhold.operator.api.RecoveryStatus;
 import io.ringhold.operator.api.RestoreFrom;
 import io.ringhold.operator.deploy.Rights;
+import io.ringhold.operator.objects.ClusterInfo;
 import io.ringhold.operator.objects.DisruptionBudgets;
 import io.ringhold.operator.objects.KubeView;
 import io.ringhold.operator.objects.SupportObjects;
@@ -136,7 +139,7 @@ final class KvClusterReconcilerTest {
     orders.putInto(kubernetes);
     startInformers();
 
-    kubernetes.delete(SupportObjects.around(cluster, List.of(), null).getFirst());
+    kubernetes.delete(SupportObjects.around(cluster, List.of(), ClusterInfo.EMPTY).getFirst());
     until(() -> round().contains("create serviceaccounts"));
     until(() -> round().isEmpty());
     kubernetes.put("nodes", Converged.machine("another"));
@@ -277,6 +280,7 @@ final class KvClusterReconcilerTest {
 
   @Test
   void underTheFrameworkANewClusterGetsItsObjectsAndAStatus() throws IOException {
+    cluster.getSpec().allowUnauthenticated = true;
     start(reconciler, Rights.in("shop"));
     kubernetes.put("kvclusters", cluster);
 
@@ -287,6 +291,38 @@ final class KvClusterReconcilerTest {
     });
 
     assertThat(seen).contains("create services", "patch kvclusters/status", "create events");
+  }
+
+  @Test
+  void aNewClusterGetsNothingBeforeAnEmptyTlsIsAppliedToItsSpec() throws IOException {
+    kubernetes.put("kvclusters", cluster);
+    startInformers();
+    round();
+
+    assertThat(kubernetes.applied)
+        .singleElement()
+        .satisfies(applied -> {
+          assertThat(applied.path()).endsWith("/kvclusters/orders");
+          assertThat(applied.object().path("spec")).hasToString("{\"tls\":{}}");
+          assertThat(applied.object().path("metadata").fieldNames())
+              .toIterable()
+              .containsExactlyInAnyOrder("namespace", "name", "uid", "resourceVersion");
+        });
+  }
+
+  @Test
+  void aPlanIsCancelledInEveryRoundAndThatIsNoError() throws IOException {
+    orders.putInto(kubernetes);
+    var requested = new RecoveryStatus();
+    requested.planId = "0".repeat(16);
+    cluster.getStatus().recovery = requested;
+    kubernetes.put("kvclusters", cluster);
+    startInformers();
+    rounds(List.of(cluster, cluster));
+
+    assertThat(round()).contains("list pods").doesNotContain("patch kvclusters/status");
+    assertThat(requireNonNull(cluster.getStatus().recovery).message).contains("UNREACHABLE");
+    assertThat(cluster.getStatus().message).isEqualTo("3 members, all shards whole");
   }
 
   /// Its pod stays ready, so the operator has closed the disruption budget.

@@ -3,6 +3,7 @@ package io.ringhold.operator.act;
 import io.fabric8.kubernetes.api.model.DeleteOptions;
 import io.fabric8.kubernetes.api.model.DeleteOptionsBuilder;
 import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.Preconditions;
@@ -14,7 +15,6 @@ import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.fabric8.kubernetes.client.dsl.base.PatchContext;
 import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import io.fabric8.kubernetes.client.utils.Serialization;
-import io.ringhold.api.admin.v1.CancelRecoveryRequest;
 import io.ringhold.api.admin.v1.LimitMovesRequest;
 import io.ringhold.api.admin.v1.NodeRequest;
 import io.ringhold.api.admin.v1.RebalanceRequest;
@@ -22,6 +22,7 @@ import io.ringhold.api.admin.v1.ReplaceNodeRequest;
 import io.ringhold.api.admin.v1.SetReplicationRequest;
 import io.ringhold.operator.admin.AdminCallException;
 import io.ringhold.operator.admin.AdminClient;
+import io.ringhold.operator.api.KvCluster;
 import io.ringhold.operator.objects.ArgoCd;
 import io.ringhold.operator.objects.ResourceNames;
 import io.ringhold.operator.observe.NoOpApplyCache;
@@ -65,6 +66,7 @@ public final class Actuator {
     switch (action) {
       case Action.Nothing() -> {}
       case Action.Apply(var object) -> apply(seen, object);
+      case Action.EnableTls() -> enableTls(seen.cluster());
       case Action.Shrink(var set) -> apply(seen, set);
       case Action.DeletePod(var name, var uid) ->
           delete("/api/v1/namespaces/%s/pods/%s".formatted(namespace, name), only(uid));
@@ -84,6 +86,8 @@ public final class Actuator {
               name,
               uid,
               claim -> annotate(claim, ResourceNames.STORAGE, storage.annotation()));
+      case Action.MarkVolume(var name, var uid, var mark) ->
+          editVolume(namespace, name, uid, claim -> annotate(claim, mark.annotation(), "true"));
       case Action.ProtectVolume(var name, var uid) ->
           editVolume(namespace, name, uid, claim -> protect(claim, ArgoCd.FOR_CLAIMS));
       case Action.GrowVolume(var name, var uid, var size) ->
@@ -125,9 +129,7 @@ public final class Actuator {
                       .setEpoch(epoch)
                       .build()));
       case Action.ConfirmRecovery(var planId) -> admin.confirmRecovery(planId);
-      case Action.CancelRecovery(var planId) ->
-          admin.call(stub ->
-              stub.cancelRecovery(CancelRecoveryRequest.newBuilder().setPlanId(planId).build()));
+      case Action.CancelRecovery(var planId) -> admin.cancelRecovery(planId);
       case Action.Rebalance(var epoch) ->
           admin.call(stub -> stub.rebalance(RebalanceRequest.newBuilder().setEpoch(epoch).build()));
       case Action.LimitMoves(var atOnce, var bytesPerSecond, var epoch) ->
@@ -162,6 +164,25 @@ public final class Actuator {
     if (version.equals(there.getMetadata().getResourceVersion())) {
       unchanged.add(wanted, there);
     }
+  }
+
+  /// Applies an empty `spec.tls`, unless the resource has changed since it was observed. The
+  /// operator then owns no field inside it, so Helm and others can set these without a conflict.
+  private void enableTls(KvCluster cluster) {
+    ObjectMeta metadata =
+        new ObjectMetaBuilder()
+            .withNamespace(cluster.getMetadata().getNamespace())
+            .withName(cluster.getMetadata().getName())
+            .withUid(cluster.getMetadata().getUid())
+            .withResourceVersion(cluster.getMetadata().getResourceVersion())
+            .build();
+    Map<String, Object> patch =
+        Map.of(
+            "apiVersion", cluster.getApiVersion(),
+            "kind", cluster.getKind(),
+            "metadata", metadata,
+            "spec", Map.of("tls", Map.of()));
+    client.resource(cluster).patch(CREATE, Serialization.asJson(patch));
   }
 
   private static DeleteOptions only(String uid) {

@@ -10,8 +10,8 @@ import java.util.concurrent.ConcurrentHashMap;
 /// Tracks whether a member may have stored the plan of a recovery without the status showing it.
 ///
 /// The status alone cannot tell, because the operator can stop during a call, or fail to write the
-/// result. So a plan counts as not stored only if this process saw it before the status had it, and
-/// every call that sent it has certainly had no effect.
+/// result. So a plan counts as not stored only if this process has seen its request from the start,
+/// and the members have declined every call that sent it.
 public final class ConfirmationTracker {
   private record Key(ResourceID cluster, String planId) {
     Key(ObservedState seen, String planId) {

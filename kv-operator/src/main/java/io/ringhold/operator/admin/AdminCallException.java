@@ -7,6 +7,7 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.ringhold.api.status.StatusDetails;
 import java.time.Duration;
+import java.util.List;
 
 /// Signals that the cluster refused an admin RPC of the operator, or that no member responded.
 public final class AdminCallException extends Exception {
@@ -48,6 +49,16 @@ public final class AdminCallException extends Exception {
   static AdminCallException nobody() {
     return new AdminCallException(
         "UNREACHABLE", "no member runs", new IllegalStateException("no pods"), false);
+  }
+
+  /// @param members the silent members that may have decided a recovery before it was cancelled
+  static AdminCallException inDoubt(List<String> members) {
+    return new AdminCallException(
+        "IN_DOUBT",
+        "%s may have decided the recovery already, and must run again to tell"
+            .formatted(String.join(", ", members)),
+        new IllegalStateException("no answer"),
+        false);
   }
 
   /// Returns the server's reason, such as `EPOCH_OLD`, or the gRPC status code if none was sent.

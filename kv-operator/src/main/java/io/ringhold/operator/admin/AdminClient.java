@@ -5,6 +5,7 @@ import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
 import io.ringhold.api.admin.v1.AdminGrpc;
 import io.ringhold.api.admin.v1.AdminGrpc.AdminBlockingStub;
+import io.ringhold.api.admin.v1.CancelRecoveryRequest;
 import io.ringhold.api.admin.v1.RecoverRequest;
 import io.ringhold.api.admin.v1.StatusRequest;
 import io.ringhold.api.status.StatusDetails;
@@ -79,6 +80,16 @@ public final class AdminClient {
       });
     } catch (AdminCallException e) {
       throw isUnanswered.get() ? e.asUnanswered() : e;
+    }
+  }
+
+  /// Ends the confirmation of a recovery plan for good. It throws unless the members are certain
+  /// that the plan has not been decided.
+  public void cancelRecovery(String planId) throws AdminCallException {
+    var request = CancelRecoveryRequest.newBuilder().setPlanId(planId).build();
+    List<String> inDoubt = call(stub -> stub.cancelRecovery(request)).getNodesInDoubtList();
+    if (!inDoubt.isEmpty()) {
+      throw AdminCallException.inDoubt(inDoubt);
     }
   }
 

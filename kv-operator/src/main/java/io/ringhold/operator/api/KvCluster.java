@@ -20,6 +20,12 @@ import io.fabric8.kubernetes.model.annotation.Version;
 @ValidationRule(
     value = "self.spec.maintenance.all(p, p.startsWith(self.metadata.name + '-'))",
     message = "spec.maintenance names members, as CLUSTER-0")
+// A cluster without an id has no applications yet, and that is when the operator adds tls.
+@ValidationRule(
+    value =
+        "has(oldSelf.spec.tls) || !has(self.spec.tls) || self.spec.tls.allowPlaintext || !has(oldSelf.status) || !has(oldSelf.status.clusterId)",
+    message =
+        "spec.tls would lock out the applications that use this cluster now. Add it with allowPlaintext: true, and set that to false when they all use TLS")
 @AdditionalPrinterColumn(name = "Version", jsonPath = ".status.version")
 @AdditionalPrinterColumn(
     name = "Desired",

@@ -40,9 +40,14 @@ import org.jspecify.annotations.Nullable;
     message =
         "you cannot remove tls or change its secretName; you can change what is in the Secret")
 @ValidationRule(
-    value = "has(oldSelf.tls) || !has(self.tls) || self.tls.allowPlaintext",
+    value = "!has(self.tls) || !has(self.allowUnauthenticated) || !self.allowUnauthenticated",
     message =
-        "tls would lock out the applications that use this cluster now. Add it with allowPlaintext: true, and set that to false when they all use TLS")
+        "allowUnauthenticated is for a cluster without tls, so remove it. To let callers without TLS into a cluster that has tls, set tls.allowPlaintext")
+@ValidationRule(
+    value =
+        "has(self.tls) || (has(self.allowUnauthenticated) ? self.allowUnauthenticated || (has(oldSelf.allowUnauthenticated) && !oldSelf.allowUnauthenticated) : !has(oldSelf.allowUnauthenticated))",
+    message =
+        "this change of allowUnauthenticated alone would not protect the cluster. Add tls with allowPlaintext: true in the same change")
 @ValidationRule(
     value = "!has(self.external) || (has(self.tls) && !self.tls.allowPlaintext)",
     message =
@@ -104,11 +109,15 @@ public final class KvClusterSpec {
 
   @Required public Storage storage = new Storage();
 
-  /// Encrypts everything that the members send and receive, and asks callers who they are. `tls:
-  /// {}` is enough: the operator then makes and renews the certificates. If not set, whoever
-  /// reaches a member can read and change everything. To add it to a running cluster, see
-  /// allowPlaintext. You cannot remove it.
+  /// Encrypts everything that the members send and receive, and asks callers who they are. With
+  /// `tls: {}` the operator makes and renews the certificates. It sets that in a new cluster,
+  /// unless allowUnauthenticated is true. To add it to a running cluster, see allowPlaintext. You
+  /// cannot remove it.
   public @Nullable Tls tls;
+
+  /// If true, a new cluster gets no TLS, and whoever reaches a member can read and change
+  /// everything. A cluster that already runs without TLS stays so, even if this is not set.
+  public @Nullable Boolean allowUnauthenticated;
 
   public @Nullable ExternalAccess external;
 

@@ -8,6 +8,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// The observed Kubernetes state of one cluster: its objects, pods, volumes and the machines.
@@ -118,6 +119,8 @@ public record KubeView(
   /// @param storeId the id of the disk that was last seen on the volume; null before one was seen
   /// @param noted the `spec.storage` last applied to the claim; null without that annotation
   /// @param unprotected see [ArgoCd#mayDelete]
+  /// @param provided whether a person or a restore has made the claim, and not the stateful set
+  /// @param ownedBySet whether Kubernetes deletes the claim when its stateful set is gone
   public record Volume(
       int ordinal,
       String name,
@@ -131,7 +134,15 @@ public record KubeView(
       @Nullable VolumeSpec noted,
       long capacityBytes,
       Expansion expansion,
-      boolean unprotected) {}
+      boolean unprotected,
+      boolean provided,
+      boolean ownedBySet,
+      Set<ClaimMark> marks) {
+    /// Whether the claim is known to belong to a cluster that has been founded.
+    public boolean showsFounding() {
+      return storeId != null || marks.contains(ClaimMark.FOUNDED);
+    }
+  }
 
   /// What Kubernetes reports about the expansion of a volume.
   public sealed interface Expansion {

@@ -12,14 +12,11 @@ import io.fabric8.kubernetes.api.model.EnvVar;
 import io.fabric8.kubernetes.api.model.EnvVarBuilder;
 import io.fabric8.kubernetes.api.model.IntOrString;
 import io.fabric8.kubernetes.api.model.LocalObjectReference;
-import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
-import io.fabric8.kubernetes.api.model.PersistentVolumeClaimBuilder;
 import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.PodTemplateSpec;
 import io.fabric8.kubernetes.api.model.PodTemplateSpecBuilder;
 import io.fabric8.kubernetes.api.model.Probe;
 import io.fabric8.kubernetes.api.model.ProbeBuilder;
-import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.api.model.VolumeMount;
 import io.fabric8.kubernetes.api.model.VolumeMountBuilder;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
@@ -89,8 +86,8 @@ public final class StatefulSets {
         .withNewSelector()
         .withMatchLabels(ResourceNames.selector(cluster))
         .endSelector()
-        .withTemplate(template)
-        .withVolumeClaimTemplates(volume(cluster))
+        .withTemplate(UnauthenticatedAccess.addTo(template))
+        .withVolumeClaimTemplates(DataClaims.template(cluster))
         .endSpec()
         .build();
   }
@@ -362,25 +359,6 @@ public final class StatefulSets {
         .withPeriodSeconds(periodSeconds)
         .withTimeoutSeconds(5)
         .withFailureThreshold(failures)
-        .build();
-  }
-
-  private static PersistentVolumeClaim volume(KvCluster cluster) {
-    KvClusterSpec.Storage storage = cluster.getSpec().storage;
-    return new PersistentVolumeClaimBuilder()
-        .withNewMetadata()
-        .withName(ResourceNames.VOLUME)
-        .withLabels(ResourceNames.selector(cluster))
-        .addToAnnotations(ArgoCd.SYNC_OPTIONS, String.join(",", ArgoCd.FOR_CLAIMS))
-        .addToAnnotations(ResourceNames.STORAGE, VolumeSpec.of(storage).annotation())
-        .endMetadata()
-        .withNewSpec()
-        .withAccessModes("ReadWriteOnce")
-        .withStorageClassName(storage.storageClassName)
-        .withNewResources()
-        .withRequests(Map.of("storage", new Quantity(storage.size.toString())))
-        .endResources()
-        .endSpec()
         .build();
   }
 

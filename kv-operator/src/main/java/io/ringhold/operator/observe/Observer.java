@@ -13,6 +13,7 @@ import io.javaoperatorsdk.operator.processing.event.source.EventSource;
 import io.ringhold.operator.admin.AdminClient;
 import io.ringhold.operator.admin.AdminCredentials;
 import io.ringhold.operator.api.KvCluster;
+import io.ringhold.operator.objects.ClusterInfo;
 import io.ringhold.operator.objects.KubeView;
 import io.ringhold.operator.objects.ObjectOwner;
 import io.ringhold.operator.objects.ResourceNames;
@@ -142,7 +143,7 @@ public final class Observer {
     String namespace = cluster.getMetadata().getNamespace();
     return Stream.of(
             TlsObjects.empty(cluster),
-            SupportObjects.around(cluster, List.of(), null),
+            SupportObjects.around(cluster, List.of(), ClusterInfo.EMPTY),
             List.of(StatefulSets.of(cluster, 0, 0)))
         .flatMap(List::stream)
         .map(wanted ->

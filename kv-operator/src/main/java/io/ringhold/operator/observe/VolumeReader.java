@@ -3,6 +3,7 @@ package io.ringhold.operator.observe;
 import static com.google.common.base.Strings.isNullOrEmpty;
 import static com.google.common.base.Strings.nullToEmpty;
 import static java.util.Objects.requireNonNullElse;
+import static java.util.stream.Collectors.toUnmodifiableSet;
 
 import io.fabric8.kubernetes.api.model.PersistentVolume;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
@@ -10,13 +11,16 @@ import io.fabric8.kubernetes.api.model.PersistentVolumeClaimCondition;
 import io.fabric8.kubernetes.api.model.storage.StorageClass;
 import io.ringhold.operator.api.KvClusterSpec;
 import io.ringhold.operator.objects.ArgoCd;
+import io.ringhold.operator.objects.ClaimMark;
 import io.ringhold.operator.objects.KubeView;
 import io.ringhold.operator.objects.KubeView.Expansion;
 import io.ringhold.operator.objects.ResourceNames;
 import io.ringhold.operator.objects.VolumeSpec;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Reduces a cluster's PersistentVolumeClaims to the fields that the planner needs.
@@ -27,6 +31,8 @@ record VolumeReader(
     List<KubeView.Machine> machines) {
   KubeView.Volume read(PersistentVolumeClaim claim) {
     int ordinal = ResourceNames.ordinal(claim.getMetadata().getName());
+    Map<String, String> annotations =
+        requireNonNullElse(claim.getMetadata().getAnnotations(), Map.of());
     return new KubeView.Volume(
         ordinal,
         claim.getMetadata().getName(),
@@ -35,14 +41,28 @@ record VolumeReader(
         isUnbound(claim),
         "Lost".equals(claim.getStatus().getPhase()),
         boundTo(claim, ordinal).orElse(null),
-        claim.getMetadata().getAnnotations() == null
-            ? null
-            : claim.getMetadata().getAnnotations().get(ResourceNames.STORE),
+        annotations.get(ResourceNames.STORE),
         VolumeSpec.requestedBy(claim),
         VolumeSpec.notedOn(claim).orElse(null),
         VolumeSpec.bytes(claim.getStatus().getCapacity()),
         expansion(claim),
-        ArgoCd.mayDelete(claim));
+        ArgoCd.mayDelete(claim),
+        isProvided(claim),
+        claim.getMetadata().getOwnerReferences().stream()
+            .anyMatch(owner -> owner.getKind().equals("StatefulSet")),
+        Stream.of(ClaimMark.values())
+            .filter(mark -> annotations.containsKey(mark.annotation()))
+            .collect(toUnmodifiableSet()));
+  }
+
+  private static boolean isProvided(PersistentVolumeClaim claim) {
+    Map<String, String> labels = requireNonNullElse(claim.getMetadata().getLabels(), Map.of());
+    return !ResourceNames.OPERATOR.equals(labels.get(ResourceNames.MANAGED_BY))
+        || hasDataSource(claim);
+  }
+
+  private static boolean hasDataSource(PersistentVolumeClaim claim) {
+    return claim.getSpec().getDataSourceRef() != null || claim.getSpec().getDataSource() != null;
   }
 
   /// Whether Kubernetes has the storage class that the spec names. It is true if that names none.
@@ -55,8 +75,7 @@ record VolumeReader(
   private static boolean isUnbound(PersistentVolumeClaim claim) {
     return "Pending".equals(claim.getStatus().getPhase())
         && isNullOrEmpty(claim.getSpec().getVolumeName())
-        && claim.getSpec().getDataSourceRef() == null
-        && claim.getSpec().getDataSource() == null;
+        && !hasDataSource(claim);
   }
 
   private Optional<KubeView.NodeLabel> boundTo(PersistentVolumeClaim claim, int ordinal) {

@@ -2,6 +2,7 @@ package io.ringhold.operator.plan;
 
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
+import io.ringhold.operator.objects.ClaimMark;
 import io.ringhold.operator.objects.VolumeSpec;
 
 /// One small change that the operator makes to Kubernetes or to a cluster. Each carries the object
@@ -22,11 +23,13 @@ public sealed interface Action {
           true;
       case Nothing _,
           Apply _,
+          EnableTls _,
           DeletePod _,
           EvictPod _,
           GrowVolume _,
           NoteDisk _,
           NoteStorage _,
+          MarkVolume _,
           ProtectVolume _,
           ForgetSet _,
           DrainMember _,
@@ -44,6 +47,9 @@ public sealed interface Action {
 
   /// Creates or updates a Kubernetes object.
   record Apply(HasMetadata object) implements Action {}
+
+  /// Writes `tls: {}` into the spec of the KvCluster.
+  record EnableTls() implements Action {}
 
   /// Lowers the number of replicas of the stateful set.
   record Shrink(StatefulSet set) implements Action {}
@@ -67,6 +73,8 @@ public sealed interface Action {
 
   /// Annotates a volume claim with the `spec.storage` last applied to it.
   record NoteStorage(String name, String uid, VolumeSpec storage) implements Action {}
+
+  record MarkVolume(String name, String uid, ClaimMark mark) implements Action {}
 
   /// Annotates a claim so that Argo CD does not delete it.
   record ProtectVolume(String name, String uid) implements Action {}

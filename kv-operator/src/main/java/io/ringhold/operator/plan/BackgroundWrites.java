@@ -1,7 +1,7 @@
 package io.ringhold.operator.plan;
 
 import io.fabric8.kubernetes.api.model.HasMetadata;
-import io.ringhold.operator.objects.SupportObjects;
+import io.ringhold.operator.objects.ClusterInfo;
 import io.ringhold.operator.objects.TlsObjects;
 import io.ringhold.operator.observe.ObservedState;
 import java.util.List;
@@ -20,7 +20,7 @@ public final class BackgroundWrites {
     // A paused cluster gets the keys too. Some clouds change them every week, and old keys would
     // lock applications out.
     return Stream.<HasMetadata>concat(
-            SupportObjects.withNewZones(seen.cluster(), seen.kube())
+            ClusterInfo.withNewZones(seen.cluster(), seen.kube())
                 .filter(_ -> !seen.spec().paused)
                 .stream(),
             TlsObjects.withNewIssuers(seen.cluster(), seen.kube()).stream())

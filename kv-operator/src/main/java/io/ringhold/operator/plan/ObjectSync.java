@@ -13,6 +13,7 @@ import io.ringhold.operator.objects.StatefulSets;
 import io.ringhold.operator.objects.SupportObjects;
 import io.ringhold.operator.objects.TlsObjects;
 import io.ringhold.operator.objects.TlsStage;
+import io.ringhold.operator.objects.UnauthenticatedAccess;
 import io.ringhold.operator.observe.KvView;
 import io.ringhold.operator.observe.ObservedState;
 import java.util.ArrayList;
@@ -30,7 +31,10 @@ public final class ObjectSync {
   private ObjectSync() {}
 
   static Optional<Plan> objects(ObservedState seen) {
-    return takenNames(seen).or(() -> around(seen)).or(() -> set(seen));
+    return takenNames(seen)
+        .or(() -> Founding.awaitOldClaims(seen))
+        .or(() -> around(seen))
+        .or(() -> set(seen));
   }
 
   /// Plans to annotate one volume claim so that Argo CD does not delete it. A stateful set from an
@@ -70,7 +74,7 @@ public final class ObjectSync {
   private static Optional<Plan> around(ObservedState seen) {
     List<HasMetadata> all = new ArrayList<>(TlsObjects.of(seen.cluster(), seen.kube(), seen.now()));
     all.addAll(
-        SupportObjects.around(seen.cluster(), seen.kube().machines(), seen.status().clusterId));
+        SupportObjects.around(seen.cluster(), seen.kube().machines(), Founding.clusterInfo(seen)));
     all.removeAll(BackgroundWrites.of(seen));
     // Only EvictionGuard knows when a closed budget may be opened.
     all.removeIf(
@@ -121,7 +125,7 @@ public final class ObjectSync {
   }
 
   static boolean isAsWanted(ObservedState seen, HasMetadata wanted, HasMetadata there) {
-    return ObjectDiff.isNone(wanted, there)
+    return (ObjectDiff.isNone(wanted, there) && !Founding.isWithdrawn(wanted, there))
         || seen.kube().unchanged().contains(wanted)
         || Services.wouldClose(wanted, there);
   }
@@ -162,7 +166,7 @@ public final class ObjectSync {
     StatefulSet actual = seen.kube().set().orElseThrow();
     StatefulSet sized = wanted(seen, replicas);
     if (isDeferred(seen, () -> sized)) {
-      sized.getSpec().setTemplate(actual.getSpec().getTemplate());
+      sized.getSpec().setTemplate(UnauthenticatedAccess.addTo(actual.getSpec().getTemplate()));
     }
     sized.getSpec().setVolumeClaimTemplates(actual.getSpec().getVolumeClaimTemplates());
     return sized;

@@ -17,6 +17,7 @@ public final class Planner {
   static {
     STEPS.put("close and open the disruption budget", EvictionGuard::next);
     STEPS.put("leave alone what is paused or being deleted", Preconditions::notPaused);
+    STEPS.put("give a new cluster TLS", TlsDefault::next);
     STEPS.put("protect volumes from Argo CD", ObjectSync::protectVolumes);
     STEPS.put("delete the external Service", ExternalService::close);
     STEPS.put("hibernate and wake", Hibernation::next);

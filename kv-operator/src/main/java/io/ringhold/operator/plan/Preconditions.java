@@ -32,13 +32,19 @@ final class Preconditions {
                       .formatted(known.clusterId(), seen.status().clusterId)));
       case KvView.Known _ -> Optional.empty();
       case KvView.Unknown(var why) ->
-          ObjectSync.restore(seen).or(() -> Optional.of(awaitAnswer(seen, why)));
+          ObjectSync.restore(seen)
+              .or(() -> Founding.markClaims(seen))
+              .or(() -> Optional.of(awaitAnswer(seen, why)));
     };
   }
 
   private static Plan awaitAnswer(ObservedState seen, String why) {
     return seen.status().clusterId == null
-        ? Plan.await(Operation.Type.Create, "", "AwaitFounded", "waits for the members: " + why)
+        ? Plan.await(
+            Operation.Type.Create,
+            "",
+            "AwaitFounded",
+            "waits for the members: " + why + Founding.advice(seen))
         : Plan.await(
             Operation.Type.Unknown,
             "",

@@ -18,8 +18,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A plan that was not carried out matches again whenever the same members are down, if only for a
 /// restart. So a request expires, a refusal ends it, and a new KvCluster ignores the plan that it
-/// was created with. Removing the field cancels the plan. After a call whose result is unknown, the
-/// refusals in [#REFUSALS_AFTER_A_CRASH] do not end the request.
+/// was created with. After a call whose result is unknown, the refusals in
+/// [#REFUSALS_AFTER_A_CRASH] do not end the request. However a request ends, a plan that a member
+/// may have stored goes to [RecoveryCancellation].
 public final class Recovery {
   public static final String ADVICE =
       "If the disks of a majority are lost for good, run kv recover in a surviving pod, read its plan, and set spec.recover.planId";
@@ -41,10 +42,6 @@ public final class Recovery {
   /// plan and crashed, the others count it as lost. They then compute another plan, or none.
   private static final Set<String> REFUSALS_AFTER_A_CRASH = Set.of("PLAN_CHANGED", "NO_COPY");
 
-  /// The error reasons after which another request to cancel would change nothing.
-  private static final Set<String> NOTHING_TO_CANCEL =
-      Set.of("UNKNOWN_PLAN", "BUILD_TOO_OLD", "UNIMPLEMENTED");
-
   private Recovery() {}
 
   static Optional<Plan> next(ObservedState seen) {
@@ -54,9 +51,6 @@ public final class Recovery {
     }
     if (!(status(seen) instanceof RecoveryStatus now)) {
       return Optional.empty();
-    }
-    if (seen.spec().recover == null) {
-      return cancel(seen, now);
     }
     // The status gets the plan first, so that its cluster is adopted even if the field is removed.
     Action confirm =
@@ -74,12 +68,23 @@ public final class Recovery {
                   "",
                   "AwaitSurvivors",
                   now.message + adviceOnOldCluster(seen)));
-      case Refused, Recovered -> Optional.empty();
+      case Cancelling, Refused, Recovered -> Optional.empty();
     };
   }
 
+  /// Whether the stored status has an open request for this plan. Only such a plan is ever sent.
   private static boolean isInStatus(ObservedState seen, String planId) {
-    return seen.status().recovery instanceof RecoveryStatus stored && stored.planId.equals(planId);
+    return seen.status().recovery instanceof RecoveryStatus stored
+        && stored.planId.equals(planId)
+        && isOpen(stored);
+  }
+
+  /// Whether the operator still sends the plan to the members.
+  static boolean isOpen(RecoveryStatus status) {
+    return switch (status.state) {
+      case Requested, Confirmed -> true;
+      case Cancelling, Refused, Recovered -> false;
+    };
   }
 
   /// Returns the requested plan if the status does not have it yet, and so it cannot be sent yet.
@@ -87,22 +92,6 @@ public final class Recovery {
     return Optional.ofNullable(requested(seen))
         .filter(now -> now.state == RecoveryState.Requested && !isInStatus(seen, now.planId))
         .map(now -> now.planId);
-  }
-
-  /// Plans to cancel an unfinished recovery, even one that is only Requested, as it may have begun.
-  private static Optional<Plan> cancel(ObservedState seen, RecoveryStatus now) {
-    Plan cancel =
-        Plan.act(
-            new Action.CancelRecovery(now.planId),
-            Operation.Type.Recover,
-            "",
-            "Cancel",
-            "spec.recover was removed, so the operator cancels the plan " + now.planId);
-    return switch (now.state) {
-      // Without their pods, the members could never answer.
-      case Requested, Confirmed -> Optional.of(ObjectSync.restore(seen).orElse(cancel));
-      case Refused, Recovered -> Optional.empty();
-    };
   }
 
   private static String adviceOnOldCluster(ObservedState seen) {
@@ -135,6 +124,7 @@ public final class Recovery {
       return recovery;
     }
     if (kv.clusterId().equals(clusterIdAfter(recovery.planId))) {
+      // The new cluster knows none of the earlier plans, so nothing is left to cancel.
       return in(
           RecoveryState.Recovered,
           recovery.planId,
@@ -143,40 +133,53 @@ public final class Recovery {
     if (recovery.state != RecoveryState.Requested || kv.level() != KvView.Level.WHOLE) {
       return recovery;
     }
-    return isInStatus(seen, recovery.planId)
-        ? refusedWithWarning(
-            recovery.planId, "every shard is whole, so the operator has stopped asking")
-        : refused(recovery.planId, "every shard is whole, so nothing was changed");
+    return isInStatus(seen, recovery.planId) || RecoveryCancellation.isPending(recovery)
+        ? RecoveryCancellation.begin(
+            recovery, "every shard is whole, so the operator has stopped asking", seen.now())
+        : refused(recovery, "every shard is whole, so nothing was changed");
   }
 
   private static @Nullable RecoveryStatus requested(ObservedState seen) {
     RecoveryStatus before = seen.status().recovery;
     if (!(seen.spec().recover instanceof RecoverySpec wanted)) {
-      // Even a refused plan stays, because an attempt that had begun may still found its cluster.
-      return before;
+      // Even an ended plan stays, because members that have decided it still found its cluster.
+      return before == null ? null : end(seen, before, "spec.recover was removed");
     }
     if (before != null && before.planId.equals(wanted.planId) && !isSetAgain(seen, before)) {
       return before.state == RecoveryState.Requested && isExpired(seen)
-          ? refusedWithWarning(
-              before.planId,
+          ? end(
+              seen,
+              before,
               "no surviving member has confirmed the plan within %d minutes, so the operator has stopped asking"
                   .formatted(REQUEST_TIMEOUT.toMinutes()))
           : before;
     }
-    return seen.status().observedGeneration == null
-        ? refused(
-            wanted.planId,
-            "the KvCluster was created with this plan, which may be outdated, so nothing was changed")
-        : in(
+    RecoveryStatus request =
+        in(
             RecoveryState.Requested,
             wanted.planId,
             "asks a surviving member to carry out the plan " + wanted.planId);
+    if (before != null) {
+      request.cancellations = end(seen, before, "another plan has replaced it").cancellations;
+    }
+    if (seen.status().observedGeneration != null) {
+      return request;
+    }
+    // The plan may have been sent for an earlier resource, or before the status was lost.
+    String why = "the KvCluster was created with this plan, which may be outdated";
+    return seen.kube().volumes().isEmpty()
+        ? refused(request, why + ", so nothing was changed")
+        : end(seen, request, why);
   }
 
-  /// Whether a refused plan was removed from the spec and set again, as shown by the missing
+  private static RecoveryStatus end(ObservedState seen, RecoveryStatus status, String why) {
+    return isOpen(status) ? RecoveryCancellation.begin(status, why, seen.now()) : status;
+  }
+
+  /// Whether an ended plan was removed from the spec and set again, as shown by the missing
   /// Recovered condition.
   private static boolean isSetAgain(ObservedState seen, RecoveryStatus before) {
-    return before.state == RecoveryState.Refused
+    return (before.state == RecoveryState.Refused || before.state == RecoveryState.Cancelling)
         && seen.status().conditions.stream().noneMatch(one -> one.getType().equals(CONDITION));
   }
 
@@ -187,22 +190,14 @@ public final class Recovery {
         .anyMatch(since -> since.plus(REQUEST_TIMEOUT).isBefore(seen.now()));
   }
 
-  /// Returns `status.recovery` after a successful confirm or cancel action; null for other actions.
-  public static @Nullable RecoveryStatus succeeded(Action action) {
-    if (action instanceof Action.CancelRecovery(var planId)) {
-      return in(
-          RecoveryState.Refused,
-          planId,
-          "spec.recover was removed, and the members that answer have ended the confirmation");
-    }
-    return action instanceof Action.ConfirmRecovery(var planId) ? confirmed(planId) : null;
-  }
-
-  static RecoveryStatus confirmed(String planId) {
-    return in(
-        RecoveryState.Confirmed,
-        planId,
-        "each surviving member restarts once for the recovery. Their logs say what they wait for");
+  /// Returns `status.recovery` after a successful confirmation; null for other actions.
+  public static @Nullable RecoveryStatus succeeded(ObservedState seen, Action action) {
+    return action instanceof Action.ConfirmRecovery && status(seen) instanceof RecoveryStatus now
+        ? in(
+            RecoveryState.Confirmed,
+            now,
+            "each surviving member restarts once for the recovery. Their logs say what they wait for")
+        : null;
   }
 
   /// Whether the action resends a plan that the survivors have accepted, only to poll its outcome.
@@ -217,51 +212,43 @@ public final class Recovery {
   /// @param mayBeStored whether a member may have stored the plan in this or an earlier call
   public static @Nullable RecoveryStatus failed(
       ObservedState seen, Action action, String reason, String message, boolean mayBeStored) {
-    String why = reason + " from " + message;
-    if (action instanceof Action.CancelRecovery(var planId) && NOTHING_TO_CANCEL.contains(reason)) {
-      return in(RecoveryState.Refused, planId, "spec.recover was removed; " + why);
-    }
-    if (!(action instanceof Action.ConfirmRecovery(var planId))) {
+    if (!(action instanceof Action.ConfirmRecovery)
+        || !(status(seen) instanceof RecoveryStatus now)) {
       return null;
     }
+    String why = reason + " from " + message;
     if (reason.equals("PLAN_ENDED")) {
-      return in(RecoveryState.Refused, planId, why);
+      // Only the answer to a cancellation says whether another member had decided the plan first.
+      return end(seen, now, why);
     }
-    if (!(status(seen) instanceof RecoveryStatus now) || now.state != RecoveryState.Requested) {
+    if (now.state != RecoveryState.Requested) {
       // A member that is no survivor refuses a plan that the survivors may still carry out.
       return null;
     }
-    if (!mayBeStored && now.unanswered == null) {
-      return REFUSALS.contains(reason) ? refused(planId, why) : null;
+    if (!mayBeStored && now.unanswered == null && !RecoveryCancellation.isPending(now)) {
+      return REFUSALS.contains(reason) ? refused(now, why) : null;
     }
     return REFUSALS.contains(reason) && !REFUSALS_AFTER_A_CRASH.contains(reason)
-        ? refusedWithWarning(planId, why)
-        : unanswered(planId);
+        ? end(seen, now, why)
+        : unanswered(now);
   }
 
-  /// Ends a request whose plan a member may have stored, and says how to cancel that plan.
-  private static RecoveryStatus refusedWithWarning(String planId, String why) {
-    return refused(
-        planId,
-        "%s. An earlier attempt may still recover the cluster. To cancel it while it is undecided, run kv recover --cancel %s in a surviving pod"
-            .formatted(why, planId));
-  }
-
-  private static RecoveryStatus unanswered(String planId) {
+  private static RecoveryStatus unanswered(RecoveryStatus request) {
     RecoveryStatus status =
         in(
             RecoveryState.Requested,
-            planId,
+            request,
             "a member may have stored the plan %s in an earlier attempt, so the operator keeps asking"
-                .formatted(planId));
+                .formatted(request.planId));
     status.unanswered = true;
     return status;
   }
 
-  private static RecoveryStatus refused(String planId, String why) {
+  /// Ends the request of a plan that no member can begin to carry out.
+  static RecoveryStatus refused(RecoveryStatus request, String why) {
     return in(
         RecoveryState.Refused,
-        planId,
+        request,
         why
             + ". To try the same plan again, remove spec.recover, wait until this condition is gone, and set it again");
   }
@@ -269,6 +256,13 @@ public final class Recovery {
   /// Returns the id that the cluster has after this recovery, derived as the servers derive it.
   private static String clusterIdAfter(String planId) {
     return UUID.nameUUIDFromBytes(planId.getBytes(UTF_8)).toString();
+  }
+
+  /// Returns the next status of the plan of `before`, with the same cancellations.
+  static RecoveryStatus in(RecoveryState state, RecoveryStatus before, String message) {
+    RecoveryStatus status = in(state, before.planId, message);
+    status.cancellations = before.cancellations;
+    return status;
   }
 
   private static RecoveryStatus in(RecoveryState state, String planId, String message) {

@@ -12,6 +12,8 @@ import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.grpc.protobuf.StatusProto;
 import io.grpc.stub.StreamObserver;
 import io.ringhold.api.admin.v1.AdminGrpc;
+import io.ringhold.api.admin.v1.CancelRecoveryRequest;
+import io.ringhold.api.admin.v1.CancelRecoveryResponse;
 import io.ringhold.api.admin.v1.RecoverRequest;
 import io.ringhold.api.admin.v1.RecoverResponse;
 import io.ringhold.api.admin.v1.StatusRequest;
@@ -49,6 +51,16 @@ final class AdminClientTest {
     assertThat(failure.isUnanswered()).isFalse();
   }
 
+  @Test
+  void aCancellationThatLeavesAMemberInDoubtHasFailed() throws IOException {
+    var members = List.of(member(Status.UNAVAILABLE.asRuntimeException()));
+    var client = new AdminClient(AdminCredentials.PLAIN, members);
+    var failure =
+        catchThrowableOfType(AdminCallException.class, () -> client.cancelRecovery("plan"));
+    assertThat(failure.reason()).isEqualTo("IN_DOUBT");
+    assertThat(failure).hasMessageContaining("orders-1");
+  }
+
   /// Confirms a plan at two members. The first fails with `failure`, and the second refuses.
   private AdminCallException confirm(StatusRuntimeException failure, String refusal)
       throws IOException {
@@ -69,6 +81,13 @@ final class AdminClientTest {
           @Override
           public void recover(RecoverRequest request, StreamObserver<RecoverResponse> out) {
             out.onError(failure);
+          }
+
+          @Override
+          public void cancelRecovery(
+              CancelRecoveryRequest request, StreamObserver<CancelRecoveryResponse> out) {
+            out.onNext(CancelRecoveryResponse.newBuilder().addNodesInDoubt("orders-1").build());
+            out.onCompleted();
           }
         };
     var address = new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0);

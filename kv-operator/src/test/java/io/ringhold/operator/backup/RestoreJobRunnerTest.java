@@ -15,6 +15,7 @@ import io.ringhold.operator.api.KvCluster;
 import io.ringhold.operator.api.KvClusterStatus;
 import io.ringhold.operator.api.RestoreFrom;
 import io.ringhold.operator.api.ScratchVolume;
+import io.ringhold.operator.objects.ClusterInfo;
 import io.ringhold.operator.objects.KubeView;
 import io.ringhold.operator.objects.ResourceNames;
 import io.ringhold.operator.objects.SupportObjects;
@@ -61,7 +62,7 @@ final class RestoreJobRunnerTest {
   }
 
   private List<String> applyAndListOpenServices() {
-    applied = SupportObjects.around(cluster, List.of(), null);
+    applied = SupportObjects.around(cluster, List.of(), ClusterInfo.EMPTY);
     return applied.stream()
         .filter(one ->
             one instanceof Service service

@@ -18,6 +18,7 @@ import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import io.ringhold.operator.api.KvCluster;
 import io.ringhold.operator.api.KvClusterSpec;
 import io.ringhold.operator.api.KvClusterSpec.Spread;
+import io.ringhold.operator.objects.ClusterInfo;
 import io.ringhold.operator.objects.ObjectDiff;
 import io.ringhold.operator.objects.StatefulSets;
 import io.ringhold.operator.objects.SupportObjects;
@@ -168,7 +169,7 @@ final class AnswersE2E {
 
   private static List<HasMetadata> objects(KvCluster cluster) {
     List<HasMetadata> objects =
-        new ArrayList<>(SupportObjects.around(cluster, List.of(), "some id"));
+        new ArrayList<>(SupportObjects.around(cluster, List.of(), ClusterInfo.founded("some id")));
     objects.add(StatefulSets.of(cluster, 0, 3));
     return objects;
   }

@@ -1,5 +1,6 @@
 package io.ringhold.operator.e2e;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -12,13 +13,17 @@ import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientBuilder;
 import io.fabric8.kubernetes.client.KubernetesClientException;
+import io.fabric8.kubernetes.client.dsl.base.PatchContext;
+import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import io.fabric8.kubernetes.client.utils.Serialization;
 import io.ringhold.operator.act.Actuator;
 import io.ringhold.operator.api.KvCluster;
 import io.ringhold.operator.api.KvClusterSpec;
+import io.ringhold.operator.objects.ClusterInfo;
 import io.ringhold.operator.objects.KubeView;
 import io.ringhold.operator.objects.StatefulSets;
 import io.ringhold.operator.objects.SupportObjects;
+import io.ringhold.operator.objects.TlsStage;
 import io.ringhold.operator.observe.NoOpApplyCache;
 import io.ringhold.operator.observe.ObservedState;
 import io.ringhold.operator.observe.Observer;
@@ -66,6 +71,7 @@ final class OwnershipE2E {
     cluster.getMetadata().setName(name);
     cluster.getMetadata().setNamespace(NAMESPACE);
     cluster.getSpec().version = "none";
+    cluster.getSpec().allowUnauthenticated = true;
     cluster.getSpec().storage.size = new Quantity("1Gi");
     how.accept(cluster.getSpec());
     return cluster;
@@ -95,7 +101,8 @@ final class OwnershipE2E {
   }
 
   private static List<HasMetadata> objects(KvCluster cluster) {
-    List<HasMetadata> objects = new ArrayList<>(SupportObjects.around(cluster, List.of(), null));
+    List<HasMetadata> objects =
+        new ArrayList<>(SupportObjects.around(cluster, List.of(), ClusterInfo.EMPTY));
     objects.add(StatefulSets.of(cluster, 0, 3));
     return objects;
   }
@@ -147,7 +154,7 @@ final class OwnershipE2E {
     client.resource(cluster("late", spec -> spec.paused = true)).create();
     ObservedState none = look("late");
     Service wanted =
-        SupportObjects.around(none.cluster(), List.of(), null).stream()
+        SupportObjects.around(none.cluster(), List.of(), ClusterInfo.EMPTY).stream()
             .filter(object -> object.getMetadata().getName().equals("late"))
             .filter(Service.class::isInstance)
             .map(Service.class::cast)
@@ -195,6 +202,31 @@ final class OwnershipE2E {
     assertThat(set("left").getMetadata().getUid()).isEqualTo(uid);
   }
 
+  @Test
+  void aMinimalClusterGetsTlsWhoseFieldsOthersCanApply() {
+    client.resource(cluster("minimal", spec -> spec.allowUnauthenticated = null)).create();
+    stepUntil("the set", "minimal", () -> set("minimal") != null);
+    assertThat(TlsStage.of(set("minimal").getSpec().getTemplate().getSpec()))
+        .isEqualTo(TlsStage.REFUSE);
+
+    KvCluster applied =
+        client
+            .resources(KvCluster.class)
+            .inNamespace(NAMESPACE)
+            .withName("minimal")
+            .patch(
+                new PatchContext.Builder()
+                    .withPatchType(PatchType.SERVER_SIDE_APPLY)
+                    .withFieldManager("helm")
+                    .build(),
+                """
+                {"apiVersion": "ringhold.io/v1alpha1", "kind": "KvCluster", "metadata": {"name": "minimal"},
+                 "spec": {"tls": {"additionalHosts": ["kv.example.org"]}}}
+                """);
+    assertThat(requireNonNull(applied.getSpec().tls).additionalHosts)
+        .containsExactly("kv.example.org");
+  }
+
   private static StatefulSet set(String name) {
     return client.apps().statefulSets().inNamespace(NAMESPACE).withName(name).get();
   }
@@ -208,7 +240,7 @@ final class OwnershipE2E {
         client
             .resource(
                 (Service)
-                    SupportObjects.around(old, List.of(), null).stream()
+                    SupportObjects.around(old, List.of(), ClusterInfo.EMPTY).stream()
                         .filter(Service.class::isInstance)
                         .findFirst()
                         .orElseThrow())

@@ -39,6 +39,7 @@ final class RulesE2E {
                 "there",
                 spec -> {
                   spec.paused = true;
+                  spec.allowUnauthenticated = true;
                   spec.image.digest = "sha256:" + "1".repeat(64);
                 }))
         .serverSideApply();
@@ -109,6 +110,13 @@ final class RulesE2E {
             "spec.image.digest",
             spec -> spec.image.digest = "sha256:" + "0".repeat(64),
             spec -> spec.image.digest = "0".repeat(64)),
+        rule(
+            "allowUnauthenticated is for a cluster without tls",
+            spec -> spec.allowUnauthenticated = true,
+            spec -> {
+              spec.allowUnauthenticated = true;
+              spec.tls = new KvClusterSpec.Tls();
+            }),
         rule("should match", spec -> spec.version = "1.2", spec -> spec.version = "no tag"),
         rule(
             "greater than or equal to 1",
@@ -143,6 +151,13 @@ final class RulesE2E {
               spec.replicationFactor = 5;
             },
             spec -> spec.replicationFactor = 5),
+        rule(
+            "alone would not protect the cluster",
+            spec -> {
+              spec.allowUnauthenticated = null;
+              spec.tls = new KvClusterSpec.Tls();
+            },
+            spec -> spec.allowUnauthenticated = null),
         rule(
             "a new version needs its own digest",
             spec -> {

@@ -100,6 +100,7 @@ final class TestCluster implements AutoCloseable {
     return create(replicas, _ -> {});
   }
 
+  /// The cluster declines TLS, unless `more` sets `tls` or `allowUnauthenticated`.
   KvCluster create(int replicas, Consumer<KvClusterSpec> more) {
     KvCluster cluster = new KvCluster();
     cluster.getMetadata().setName(NAME);
@@ -119,7 +120,11 @@ final class TestCluster implements AutoCloseable {
     if (System.getenv("RINGHOLD_E2E_K3S") != null) {
       spec.topology.hosts = KvClusterSpec.Spread.Preferred; // it has only one machine
     }
+    spec.allowUnauthenticated = true;
     more.accept(spec);
+    if (spec.tls != null) {
+      spec.allowUnauthenticated = null;
+    }
     return client.resource(cluster).create();
   }
 

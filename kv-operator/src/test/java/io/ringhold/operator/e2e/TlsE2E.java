@@ -41,8 +41,23 @@ final class TlsE2E {
   }
 
   private void createWithTls() {
-    cluster.create(3, spec -> spec.tls = new KvClusterSpec.Tls());
-    cluster.awaitReady("created with TLS");
+    cluster.create(3, spec -> spec.allowUnauthenticated = null);
+    cluster.awaitReady("created with TLS, which the spec does not name");
+    assertThat(cluster.resource().get().getSpec().tls).isNotNull();
+    requirePlaintextRefused();
+  }
+
+  private void requirePlaintextRefused() {
+    assertThat(
+            cluster.in("orders-0", "! RINGHOLD_CACERT= RINGHOLD_CERT= RINGHOLD_CERT_KEY= kv get x"))
+        .contains("if the nodes speak TLS");
+  }
+
+  private void addTls(KvClusterSpec.Tls tls) {
+    cluster.edit(resource -> {
+      resource.getSpec().tls = tls;
+      resource.getSpec().allowUnauthenticated = null;
+    });
   }
 
   @Test
@@ -96,12 +111,11 @@ final class TlsE2E {
     cluster.create(3);
     cluster.awaitReady("created");
     var tls = new KvClusterSpec.Tls();
-    assertThatThrownBy(() -> cluster.edit(resource -> resource.getSpec().tls = tls))
-        .hasMessageContaining("allowPlaintext");
+    assertThatThrownBy(() -> addTls(tls)).hasMessageContaining("would lock out");
 
     cluster.beginChecking(2101);
     tls.allowPlaintext = true;
-    cluster.edit(resource -> resource.getSpec().tls = tls);
+    addTls(tls);
     cluster.awaitReady("the members use TLS");
     cluster.requireVerdict();
 
@@ -110,9 +124,7 @@ final class TlsE2E {
     cluster.edit(resource -> resource.getSpec().tls = tls);
     cluster.awaitReady("the members refuse plain text");
     cluster.requireVerdict();
-    assertThat(
-            cluster.in("orders-0", "! RINGHOLD_CACERT= RINGHOLD_CERT= RINGHOLD_CERT_KEY= kv get x"))
-        .contains("if the nodes speak TLS");
+    requirePlaintextRefused();
   }
 
   @Test

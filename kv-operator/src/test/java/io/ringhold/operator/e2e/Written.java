@@ -32,7 +32,11 @@ final class Written {
     assertThat(names(cluster, StatefulSet.class)).contains(NAME);
     assertThat(names(cluster, ServiceAccount.class)).contains(NAME);
     assertThat(names(cluster, PodDisruptionBudget.class)).contains(NAME);
-    assertThat(names(cluster, ConfigMap.class)).contains(NAME + "-cluster-info");
+    assertThat(all(cluster, ConfigMap.class))
+        .filteredOn(map -> map.getMetadata().getName().equals(NAME + "-cluster-info"))
+        .singleElement()
+        .satisfies(
+            info -> assertThat(info.getData()).containsKey("cluster-id").doesNotContainKey("init"));
     assertThat(names(cluster, Service.class)).contains(NAME, NAME + "-peers", NAME + "-ready");
     assertThat(all(cluster, PersistentVolumeClaim.class))
         .isNotEmpty()

@@ -8,7 +8,10 @@ import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.client.utils.Serialization;
 import io.ringhold.operator.api.KvCluster;
 import io.ringhold.operator.api.KvClusterSpec;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 final class StatefulSetsTest {
   private static KvCluster cluster(String spec) {
@@ -31,6 +34,24 @@ final class StatefulSetsTest {
     var template = StatefulSets.of(cluster("tls: {}"), 3, 3).getSpec().getTemplate();
     assertThat(template.getMetadata().getAnnotations())
         .containsEntry(ResourceNames.REVISION, "df08f1788dccb96a");
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void aPodIsOpenedAsLongAsItAcceptsPlaintext(TlsStage stage) {
+    var set =
+        StatefulSets.of(cluster(stage == TlsStage.OFF ? "shards: 1" : "tls: {}"), 3, 3, 3, stage);
+    assertThat(
+            StatefulSets.variable(
+                set.getSpec().getTemplate().getSpec(), "RINGHOLD_ALLOW_UNAUTHENTICATED"))
+        .isEqualTo(stage == TlsStage.REFUSE ? Optional.empty() : Optional.of("true"));
+  }
+
+  @Test
+  void theRevisionWithoutTlsIsTheOneThatTheLastReleaseWrote() {
+    var template = StatefulSets.of(cluster("shards: 1"), 3, 3).getSpec().getTemplate();
+    assertThat(template.getMetadata().getAnnotations())
+        .containsEntry(ResourceNames.REVISION, "8f93bc6f6a8d7aa3");
   }
 
   @Test

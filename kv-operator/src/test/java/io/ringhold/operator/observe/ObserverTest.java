@@ -18,6 +18,7 @@ import io.ringhold.operator.act.Actuator;
 import io.ringhold.operator.api.KvCluster;
 import io.ringhold.operator.deploy.Rights;
 import io.ringhold.operator.objects.ArgoCd;
+import io.ringhold.operator.objects.ClaimMark;
 import io.ringhold.operator.objects.KubeView;
 import io.ringhold.operator.objects.ResourceNames;
 import io.ringhold.operator.objects.StatefulSets;
@@ -54,6 +55,7 @@ final class ObserverTest {
     cluster.getMetadata().setNamespace("shop");
     cluster.getMetadata().setUid(OURS);
     cluster.getSpec().version = "1";
+    cluster.getSpec().allowUnauthenticated = true;
     kubernetes.put("kvclusters", cluster);
   }
 
@@ -144,6 +146,7 @@ final class ObserverTest {
     for (Action action :
         List.of(
             new Action.Shrink(set()),
+            new Action.MarkVolume("data-orders-0", volume, ClaimMark.FOUNDED),
             new Action.NoteDisk("data-orders-0", volume, "disk"),
             new Action.GrowVolume("data-orders-0", volume, "2Gi"),
             new Action.DeleteVolume("data-orders-0", volume),
@@ -293,6 +296,7 @@ final class ObserverTest {
         .withName(name)
         .withNamespace("shop")
         .withLabels(ResourceNames.selector(cluster))
+        .addToAnnotations(ClaimMark.TLS_BY_DEFAULT.annotation(), "true")
         .endMetadata()
         .withNewSpec()
         .withStorageClassName(storageClass)
@@ -349,7 +353,7 @@ final class ObserverTest {
     foreign.getMetadata().setLabels(Map.of("app", "shop"));
     kubernetes.put("persistentvolumeclaims", foreign);
     PersistentVolumeClaim ours = claim("data-orders-1", "fast");
-    ours.getMetadata().setAnnotations(Map.of(ArgoCd.SYNC_OPTIONS, "Validate=false, Prune=false"));
+    ours.getMetadata().getAnnotations().put(ArgoCd.SYNC_OPTIONS, "Validate=false, Prune=false");
     kubernetes.put("persistentvolumeclaims", ours);
 
     step();

@@ -66,6 +66,32 @@ final class VolumeReaderTest {
     assertThat(machineOf(terms)).isEmpty();
   }
 
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          labels: {app.kubernetes.io/managed-by: kv-operator}|volumeName: v|false|false|false
+          name: a|volumeName: v|true|false|false
+          labels: {app.kubernetes.io/managed-by: kv-operator}|dataSource: {name: s}|true|false|false
+          ownerReferences: [{kind: StatefulSet}]|volumeName: v|true|true|false
+          annotations: {ringhold.io/founded: 'true'}|volumeName: v|true|false|true
+          """)
+  void theOriginOfAClaimIsRead(
+      String metadata, String spec, boolean provided, boolean ownedBySet, boolean founded) {
+    var claim =
+        Serialization.unmarshal(
+            "---\n{metadata: {%s}, spec: {%s, resources: {requests: {storage: 10Gi}}}, status: {}}"
+                .formatted(metadata, spec),
+            PersistentVolumeClaim.class);
+    claim.getMetadata().setName("data-orders-0");
+    KubeView.Volume volume =
+        new VolumeReader(new LiveKubeReader(kubernetes.client()), storage, List.of(), List.of())
+            .read(claim);
+    assertThat(List.of(volume.provided(), volume.ownedBySet(), volume.showsFounding()))
+        .containsExactly(provided, ownedBySet, founded);
+  }
+
   private static Optional<NodeLabel> machineOf(String terms) {
     var machines =
         List.of(

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fabric8.kubernetes.api.model.Condition;
 import io.ringhold.operator.api.KvClusterSpec;
 import io.ringhold.operator.api.RecoverySpec;
+import io.ringhold.operator.api.RecoveryStatus;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -150,9 +151,15 @@ final class RecoveryTest {
     } else {
       world.now = world.now.plus(Duration.ofMinutes(15));
       requireNoRecovery();
-      assertThat(recovered().getMessage())
-          .contains("may still recover the cluster", "kv recover --cancel");
+      requireRefusalOnlyAfterTheExpiry();
     }
+  }
+
+  private void requireRefusalOnlyAfterTheExpiry() {
+    assertThat(recovered().getReason()).isEqualTo("Cancelling");
+    world.now = world.now.plus(Duration.ofMinutes(30));
+    run.looks(2);
+    assertThat(recovered().getReason()).isEqualTo("Refused");
   }
 
   @ParameterizedTest
@@ -162,14 +169,12 @@ final class RecoveryTest {
     "UNAVAILABLE, REPLAY_FAILED",
     "REPLAY_FAILED, PLAN_CHANGED"
   })
-  void afterAnUnansweredConfirmationOtherRefusalsEndTheRequestWithAWarning(
+  void afterAnUnansweredConfirmationOtherRefusalsEndTheRequest(
       String firstFailure, String laterFailure) {
     confirmWithoutAnswer(firstFailure, laterFailure);
     world.confirmationFailure = "";
     requireNoRecovery();
-    assertThat(recovered().getReason()).isEqualTo("Refused");
-    assertThat(recovered().getMessage())
-        .contains("may still recover the cluster", "kv recover --cancel");
+    requireRefusalOnlyAfterTheExpiry();
   }
 
   @ParameterizedTest
@@ -218,11 +223,11 @@ final class RecoveryTest {
     world.confirmationFailure = "PLAN_CHANGED";
     run.looks(2);
     assertThat(recovered().getReason()).isEqualTo("Refused");
-    assertThat(recovered().getMessage()).doesNotContain("kv recover --cancel");
+    assertThat(requireNonNull(world.cluster.getStatus().recovery).cancellations).isEmpty();
   }
 
   @Test
-  void aWholeClusterEndsTheRequestWithAWarningOnlyIfThePlanMayHaveBeenSent() {
+  void aWholeClusterCancelsThePlanOnlyIfItMayHaveBeenSent() {
     confirm("0".repeat(16));
     run.looks(1);
     assertThat(recovered().getMessage()).contains("nothing was changed");
@@ -234,9 +239,9 @@ final class RecoveryTest {
     run.looks(3);
     world.pods.values().forEach(pod -> pod.stuck = null);
     run.converge();
-    assertThat(recovered().getReason()).isEqualTo("Refused");
+    requireRefusalOnlyAfterTheExpiry();
     assertThat(recovered().getMessage())
-        .contains("every shard is whole", "kv recover --cancel")
+        .contains("every shard is whole")
         .doesNotContain("nothing was changed");
   }
 
@@ -246,7 +251,7 @@ final class RecoveryTest {
     world.createAgain();
     confirm(World.PLAN);
     requireNoRecovery();
-    assertThat(recovered().getReason()).isEqualTo("Refused");
+    requireRefusalOnlyAfterTheExpiry();
   }
 
   @Test
@@ -326,7 +331,7 @@ final class RecoveryTest {
     spec.paused = false;
     world.blind = false;
     requireNoRecovery();
-    assertThat(recovered().getReason()).isEqualTo("Refused");
+    requireRefusalOnlyAfterTheExpiry();
     world.apply(new Action.ConfirmRecovery(World.PLAN));
     requireRecovery();
   }
@@ -374,6 +379,7 @@ final class RecoveryTest {
     world.pods.values().forEach(pod -> pod.stuck = null);
     world.confirmation = World.Confirmation.ENDED;
     run.converge();
+    run.looks(1);
     assertThat(recovered().getReason()).isEqualTo("Refused");
     assertThat(recovered().getMessage()).contains("PLAN_ENDED");
   }
@@ -443,7 +449,10 @@ final class RecoveryTest {
   @Test
   void aConfirmedRecoveryAdvisesRemovingTheFieldWhenTheOldClusterAnswers() {
     confirm(World.PLAN);
-    world.cluster.getStatus().recovery = Recovery.confirmed(World.PLAN);
+    var confirmed = new RecoveryStatus();
+    confirmed.planId = World.PLAN;
+    confirmed.state = RecoveryStatus.RecoveryState.Confirmed;
+    world.cluster.getStatus().recovery = confirmed;
     loseDisks(2);
     world.blind = true;
     run.looks(1);

@@ -1,10 +1,12 @@
 package io.ringhold.operator.plan;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fabric8.kubernetes.api.model.Condition;
 import io.fabric8.kubernetes.api.model.ServiceBuilder;
 import io.ringhold.operator.act.ConfirmationTracker;
+import io.ringhold.operator.api.KvClusterStatus;
 import io.ringhold.operator.api.RecoveryStatus;
 import io.ringhold.operator.observe.KvView;
 import io.ringhold.operator.observe.ObservedState;
@@ -24,6 +26,9 @@ final class Run {
 
   /// The pods and volumes that it took away, but for pods that could not run.
   final List<Action> taken = new ArrayList<>();
+
+  /// False for the control of the cancellations.
+  boolean cancels = true;
 
   Action intended = new Action.Nothing();
   private ConfirmationTracker confirmations = new ConfirmationTracker();
@@ -110,7 +115,7 @@ final class Run {
       boolean isDone = world.apply(plan.action());
       answer =
           isDone
-              ? Recovery.succeeded(plan.action())
+              ? Recovery.succeeded(seen, plan.action())
               : Recovery.failed(
                   seen,
                   plan.action(),
@@ -127,6 +132,9 @@ final class Run {
       if (answer != null) {
         world.cluster.getStatus().recovery = answer;
       }
+      if (cancels) {
+        cancel(seen, world.cluster.getStatus());
+      }
     }
     world.kubernetes();
     world.servers();
@@ -137,6 +145,17 @@ final class Run {
           case Maintenance -> plan.operation().step().equals("InMaintenance");
           default -> false;
         };
+  }
+
+  private void cancel(ObservedState seen, KvClusterStatus status) {
+    for (Action.CancelRecovery action : RecoveryCancellation.due(seen, status.recovery)) {
+      RecoveryStatus before = requireNonNull(status.recovery);
+      status.recovery =
+          world.apply(action)
+              ? RecoveryCancellation.succeeded(before, action)
+              : RecoveryCancellation.failed(
+                  before, action, world.recoveryFailure(action), "a member", seen.now());
+    }
   }
 
   private static boolean takesAway(ObservedState seen, Action action) {

@@ -1,15 +1,19 @@
 package io.ringhold.operator.plan;
 
+import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.Quantity;
+import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudget;
 import io.ringhold.operator.api.KvCluster;
 import io.ringhold.operator.api.KvClusterSpec;
+import io.ringhold.operator.objects.ClaimMark;
 import io.ringhold.operator.objects.KubeView;
 import io.ringhold.operator.objects.ResourceNames;
+import io.ringhold.operator.objects.TlsStage;
 import io.ringhold.operator.objects.VolumeSpec;
 import io.ringhold.operator.observe.KvView;
 import io.ringhold.operator.observe.KvView.Level;
@@ -20,6 +24,7 @@ import io.ringhold.operator.report.StatusReport;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -38,6 +43,7 @@ import org.jspecify.annotations.Nullable;
 final class World {
   static final int SHARDS = 6;
   static final int COPIES = 3;
+  static final String CLUSTER_INFO = "ConfigMaporders-cluster-info";
   static final String BUDGET = "PodDisruptionBudgetorders";
 
   /// The only plan of a recovery, and the cluster id that servers derive from it.
@@ -61,6 +67,9 @@ final class World {
   /// If set, each confirmation fails with this reason.
   String confirmationFailure = "";
 
+  /// If set, each cancellation fails with this reason.
+  String cancellationFailure = "";
+
   /// Whether each failed confirmation also reports that a member may have stored the plan.
   boolean isConfirmationUnanswered;
 
@@ -77,6 +86,9 @@ final class World {
     @Nullable String noted;
     boolean terminating;
     boolean unprotected;
+    boolean provided;
+    boolean ownedBySet;
+    final Set<ClaimMark> marks = EnumSet.noneOf(ClaimMark.class);
     final String storageClass;
     long requestedBytes;
     long bytes;
@@ -91,6 +103,9 @@ final class World {
       requestedBytes = asked.bytes();
       bytes = asked.bytes();
       notedStorage = VolumeSpec.notedOn(template).orElse(null);
+      Stream.of(ClaimMark.values())
+          .filter(mark -> template.getMetadata().getAnnotations().containsKey(mark.annotation()))
+          .forEach(marks::add);
     }
 
     boolean meets(VolumeSpec wanted) {
@@ -170,6 +185,10 @@ final class World {
   String clusterId = "cluster-1";
   String brokenVersion = "";
   boolean blind;
+
+  /// Whether a person has run `kv-server init` in the first pod.
+  boolean hasRunInit;
+
   final StorageDriver driver = new StorageDriver(this);
 
   /// What each member stores; null for servers that are too old to report it.
@@ -200,6 +219,7 @@ final class World {
             .build());
     KvClusterSpec spec = cluster.getSpec();
     spec.version = "1";
+    spec.allowUnauthenticated = true;
     spec.replicas = replicas;
     spec.shards = SHARDS;
     spec.storage.size = new Quantity("1Gi");
@@ -221,6 +241,7 @@ final class World {
       case Action.Nothing() -> {}
       case Action.Apply(StatefulSet set) -> put(set);
       case Action.Apply(var object) -> put(object);
+      case Action.EnableTls() -> cluster.getSpec().tls = new KvClusterSpec.Tls();
       case Action.Shrink(var set) -> put(set);
       case Action.DeletePod(var name, var uid) -> deletePod(ResourceNames.ordinal(name), uid);
       case Action.EvictPod(var name, var uid) -> {
@@ -240,6 +261,12 @@ final class World {
         Disk disk = disks.get(ResourceNames.ordinal(name));
         if (disk != null && disk.uid.equals(uid)) {
           disk.notedStorage = storage;
+        }
+      }
+      case Action.MarkVolume(var name, var uid, var mark) -> {
+        Disk disk = disks.get(ResourceNames.ordinal(name));
+        if (disk != null && disk.uid.equals(uid)) {
+          disk.marks.add(mark);
         }
       }
       case Action.ProtectVolume(var name, var uid) -> {
@@ -312,7 +339,12 @@ final class World {
       return "UNAVAILABLE";
     }
     if (!(action instanceof Action.ConfirmRecovery(var planId))) {
-      return switch (confirmation) {
+      if (!cancellationFailure.isEmpty()) {
+        return cancellationFailure;
+      }
+      return switch (action.equals(new Action.CancelRecovery(PLAN))
+          ? confirmation
+          : Confirmation.NONE) {
         case NONE -> "UNKNOWN_PLAN";
         case WAITING, ENDED -> "";
         case DECIDED -> "ALREADY_DECIDED";
@@ -681,7 +713,7 @@ final class World {
       Disk disk = disks.get(ordinal);
       if (pod.runs() && disk != null && disk.storeId == null) {
         pod.reachesFounder =
-            placement.isEmpty()
+            (placement.isEmpty() && (hasRunInit || permitsFounding()))
                 || members.stream()
                     .anyMatch(
                         m -> ResourceNames.ordinal(m.name()) < pod.founders && runs(m.storeId()));
@@ -716,6 +748,11 @@ final class World {
       copying.replaceAll((store, rounds) -> runs(store) ? rounds - 1 : rounds);
       copying.values().removeIf(rounds -> rounds <= 0);
     }
+  }
+
+  boolean permitsFounding() {
+    return objects.get(CLUSTER_INFO) instanceof ConfigMap info
+        && info.getData().containsKey("init");
   }
 
   private void join(Disk disk, String name) {
@@ -843,7 +880,10 @@ final class World {
                     e.getValue().notedStorage,
                     e.getValue().machine == null ? 0 : e.getValue().bytes,
                     driver.expansion(e.getValue()),
-                    e.getValue().unprotected))
+                    e.getValue().unprotected,
+                    e.getValue().provided,
+                    e.getValue().ownedBySet,
+                    Set.copyOf(e.getValue().marks)))
             .toList();
     List<KubeView.Machine> machinesSeen =
         machines.stream()
@@ -861,8 +901,25 @@ final class World {
             machinesSeen,
             cluster.getSpec().storage.storageClassName == null
                 || driver.classes.contains(cluster.getSpec().storage.storageClassName),
-            KubeView.Tls.NONE),
+            tls()),
         view());
+  }
+
+  /// The stage is that of the template, so a change to TLS does not wait for the pods here.
+  private KubeView.Tls tls() {
+    return cluster.getSpec().tls == null
+        ? KubeView.Tls.NONE
+        : new KubeView.Tls(
+            (Secret) objects.get("Secretorders-tls"),
+            null,
+            objects.containsKey("StatefulSetorders") ? stage() : TlsStage.REFUSE,
+            KubeView.Tls.SPREAD,
+            List.of(),
+            List.of());
+  }
+
+  TlsStage stage() {
+    return TlsStage.of(set().getSpec().getTemplate().getSpec());
   }
 
   private boolean isHomeless(int ordinal) {

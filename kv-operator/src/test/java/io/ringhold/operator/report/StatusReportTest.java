@@ -13,6 +13,7 @@ import io.ringhold.operator.observe.ReplicationCheck;
 import io.ringhold.operator.plan.Operation;
 import java.time.Instant;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -57,7 +58,10 @@ final class StatusReportTest {
         null,
         capacityBytes,
         new KubeView.Expansion.Possible(""),
-        false);
+        false,
+        false,
+        false,
+        Set.of());
   }
 
   @ParameterizedTest
