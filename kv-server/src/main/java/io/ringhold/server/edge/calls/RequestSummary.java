@@ -18,8 +18,8 @@ import io.ringhold.api.v1.TxnRequest;
 import io.ringhold.api.v1.UpdateRequest;
 import io.ringhold.server.wire.RequestReader;
 
-/// Names a request's key or SQL statement for the list of slow and failed requests. Only those need
-/// the text, so it is built on demand.
+/// Names a request's key or SQL statement, but no value, for the list of slow and failed requests.
+/// Only those need the text, so it is built on demand.
 public interface RequestSummary {
   RequestSummary NONE = () -> "";
 
@@ -58,7 +58,7 @@ public interface RequestSummary {
           first(txn.getWrites(0).getKeyspace(), txn.getWrites(0).getKey());
       case SqlRequest sql -> {
         String statement = sql.getStatement();
-        yield () -> statement;
+        yield () -> Redaction.ofStatement(statement);
       }
       default -> NONE;
     };

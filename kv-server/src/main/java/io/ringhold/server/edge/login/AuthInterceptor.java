@@ -2,7 +2,6 @@ package io.ringhold.server.edge.login;
 
 import com.google.protobuf.Empty;
 import com.google.protobuf.Message;
-import com.google.protobuf.TextFormat;
 import io.grpc.Context;
 import io.grpc.Contexts;
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
@@ -17,7 +16,6 @@ import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.netty.channel.Channel;
 import io.quarkus.grpc.GlobalInterceptor;
-import io.ringhold.api.admin.v1.AddPasswordRequest;
 import io.ringhold.api.admin.v1.UploadShardRequest;
 import io.ringhold.server.access.AccessPolicy;
 import io.ringhold.server.access.Identity;
@@ -230,7 +228,7 @@ public class AuthInterceptor implements ServerInterceptor, Prioritized {
                   .done(
                       caller,
                       call.getMethodDescriptor().getFullMethodName(),
-                      withoutSecrets(request.get()),
+                      AuditedFields.print(request.get()),
                       status.getCode().name());
             }
             super.close(status, trailers);
@@ -249,17 +247,6 @@ public class AuthInterceptor implements ServerInterceptor, Prioritized {
   /// Whether the request is a data chunk of a restore's upload, which is audited only if it fails.
   private static boolean isPiece(Message request) {
     return request instanceof UploadShardRequest upload && !upload.getFile().isEmpty();
-  }
-
-  private static String withoutSecrets(Message request) {
-    return TextFormat.printer()
-        .emittingSingleLine(true)
-        .printToString(
-            switch (request) {
-              case AddPasswordRequest password -> password.toBuilder().clearSha256();
-              case UploadShardRequest upload -> upload.toBuilder().clearPiece();
-              default -> request;
-            });
   }
 
   /// Authenticates a call. An `Authorization` header takes precedence over the certificate.
