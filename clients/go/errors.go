@@ -3,7 +3,9 @@ package ringhold
 import (
 	"errors"
 	"fmt"
+	"regexp"
 	"strconv"
+	"strings"
 )
 
 // A Kind says what a failure means for the data. Test for one with [errors.Is].
@@ -48,15 +50,40 @@ type Error struct {
 	cause    error
 }
 
+// A remark ends the text of an error, unless the message already makes it.
+type remark struct {
+	text string
+	said *regexp.Regexp
+}
+
+var (
+	claimsNoChange = regexp.MustCompile(`(?i)nothing was (changed|done|applied|written|deleted)`)
+	unchanged      = remark{"nothing was changed", regexp.MustCompile(claimsNoChange.String() + `|not applied`)}
+	tryAgain       = remark{"try again later", regexp.MustCompile(`(?i)try again|retry`)}
+	maybeChanged   = remark{"the change may have been made", regexp.MustCompile(`(?i)may (still )?(be|have been) (applied|made)|stay changed`)}
+	readFirst      = remark{"read before you repeat it", regexp.MustCompile(`(?i)read (the keys?|them)`)}
+)
+
 func (e *Error) Error() string {
-	meaning := "nothing was changed"
+	message, remarks := e.Message, []remark{unchanged}
 	switch e.Kind {
 	case ErrUnavailable:
-		meaning = "nothing was changed; try again later"
+		remarks = []remark{unchanged, tryAgain}
 	case ErrIndeterminate:
-		meaning = "the change may have been made; read before you repeat it"
+		// The message may quote the refusal of one attempt or step, which does not hold for the whole call.
+		message = claimsNoChange.ReplaceAllString(message, "that attempt had no effect")
+		remarks = []remark{maybeChanged, readFirst}
 	}
-	return fmt.Sprintf("ringhold: %s: %s (%s)", e.Reason, e.Message, meaning)
+	var missing []string
+	for _, r := range remarks {
+		if !r.said.MatchString(message) {
+			missing = append(missing, r.text)
+		}
+	}
+	if len(missing) > 0 {
+		message += " (" + strings.Join(missing, "; ") + ")"
+	}
+	return fmt.Sprintf("ringhold: %s: %s", e.Reason, message)
 }
 
 // Is reports whether target is the [Kind] or the [Reason] of e.

@@ -1,14 +1,19 @@
 """What a failed call raises. The class says what the failure means for the data."""
 
+import re
 from collections.abc import Mapping
 from typing import ClassVar
+
+_UNCHANGED = re.compile(r"nothing was (changed|done|applied|written|deleted)", re.IGNORECASE)
+_SAYS_UNCHANGED = _UNCHANGED.pattern + "|not applied"
 
 
 class Error(Exception):
     """A call has failed. docs/reference/errors.md explains each `reason`."""
 
     kind: ClassVar[str]
-    _meaning: ClassVar[str]
+    _meaning: ClassVar[Mapping[str, str]]
+    """Each remark that ends the text, with a pattern for the messages that already make it."""
 
     def __init__(self, reason: str, message: str, metadata: Mapping[str, str] | None = None) -> None:
         super().__init__(reason, message)
@@ -17,14 +22,15 @@ class Error(Exception):
         self.metadata = dict(metadata or {})
 
     def __str__(self) -> str:
-        return f"{self.reason}: {self.message} ({self._meaning})"
+        missing = [remark for remark, said in self._meaning.items() if not re.search(said, self.message, re.IGNORECASE)]
+        return f"{self.reason}: {self.message}" + (f" ({'; '.join(missing)})" if missing else "")
 
 
 class Refused(Error):
     """Not applied, because the request or the stored data does not allow it."""
 
     kind = "refused"
-    _meaning = "nothing was changed"
+    _meaning: ClassVar = {"nothing was changed": _SAYS_UNCHANGED}
 
 
 class ConditionFailed(Refused):
@@ -39,14 +45,21 @@ class Unavailable(Error):
     """Not applied, but the same call may succeed later."""
 
     kind = "unavailable"
-    _meaning = "nothing was changed; you can repeat the call"
+    _meaning: ClassVar = {"nothing was changed": _SAYS_UNCHANGED, "you can repeat the call": "try again|retry"}
 
 
 class Indeterminate(Error):
     """The write may have been applied, or may still be."""
 
     kind = "indeterminate"
-    _meaning = "the change may have been made; read before you repeat it"
+    _meaning: ClassVar = {
+        "the change may have been made": "may (still )?(be|have been) (applied|made)|stay changed",
+        "read before you repeat it": "read (the keys?|them)",
+    }
+
+    def __init__(self, reason: str, message: str, metadata: Mapping[str, str] | None = None) -> None:
+        # The message may quote the refusal of one attempt or step, which does not hold for the whole call.
+        super().__init__(reason, _UNCHANGED.sub("that attempt had no effect", message), metadata)
 
 
 def halfway(changed: int, step: Error) -> Indeterminate:
