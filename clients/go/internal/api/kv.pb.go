@@ -224,7 +224,11 @@ type RequestIdentity struct {
 	// The client will not retry any request whose id is below this one, so the servers can forget the answers.
 	AcknowledgedBelow uint64 `protobuf:"varint,3,opt,name=acknowledged_below,json=acknowledgedBelow,proto3" json:"acknowledged_below,omitempty"`
 	// When the client first sent this request, by its own clock. Retries do not change it.
-	IssuedAtMs    int64 `protobuf:"varint,4,opt,name=issued_at_ms,json=issuedAtMs,proto3" json:"issued_at_ms,omitempty"`
+	IssuedAtMs int64 `protobuf:"varint,4,opt,name=issued_at_ms,json=issuedAtMs,proto3" json:"issued_at_ms,omitempty"`
+	// Only nodes set these two, when they forward an HTTP request that has an Idempotency-Key. This is 16 bytes of its hash.
+	IdempotencyKey []byte `protobuf:"bytes,5,opt,name=idempotency_key,json=idempotencyKey,proto3" json:"idempotency_key,omitempty"`
+	// The key contains no time, so issued_at_ms differs between retries.
+	Untimed       bool `protobuf:"varint,6,opt,name=untimed,proto3" json:"untimed,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -285,6 +289,20 @@ func (x *RequestIdentity) GetIssuedAtMs() int64 {
 		return x.IssuedAtMs
 	}
 	return 0
+}
+
+func (x *RequestIdentity) GetIdempotencyKey() []byte {
+	if x != nil {
+		return x.IdempotencyKey
+	}
+	return nil
+}
+
+func (x *RequestIdentity) GetUntimed() bool {
+	if x != nil {
+		return x.Untimed
+	}
+	return false
 }
 
 type Condition struct {
@@ -4971,14 +4989,16 @@ const file_ringhold_v1_kv_proto_rawDesc = "" +
 	"\aReceipt\x12\x14\n" +
 	"\x05shard\x18\x01 \x01(\rR\x05shard\x12\x12\n" +
 	"\x04term\x18\x02 \x01(\x04R\x04term\x12\x14\n" +
-	"\x05index\x18\x03 \x01(\x04R\x05index\"\x9e\x01\n" +
+	"\x05index\x18\x03 \x01(\x04R\x05index\"\xe1\x01\n" +
 	"\x0fRequestIdentity\x12\x1b\n" +
 	"\tclient_id\x18\x01 \x01(\fR\bclientId\x12\x1d\n" +
 	"\n" +
 	"request_id\x18\x02 \x01(\x04R\trequestId\x12-\n" +
 	"\x12acknowledged_below\x18\x03 \x01(\x04R\x11acknowledgedBelow\x12 \n" +
 	"\fissued_at_ms\x18\x04 \x01(\x03R\n" +
-	"issuedAtMs\"}\n" +
+	"issuedAtMs\x12'\n" +
+	"\x0fidempotency_key\x18\x05 \x01(\fR\x0eidempotencyKey\x12\x18\n" +
+	"\auntimed\x18\x06 \x01(\bR\auntimed\"}\n" +
 	"\tCondition\x12\x1d\n" +
 	"\tif_absent\x18\x01 \x01(\bH\x00R\bifAbsent\x12\x1f\n" +
 	"\n" +

@@ -18,16 +18,20 @@ class Receipt(_message.Message):
     def __init__(self, shard: _Optional[int] = ..., term: _Optional[int] = ..., index: _Optional[int] = ...) -> None: ...
 
 class RequestIdentity(_message.Message):
-    __slots__ = ("client_id", "request_id", "acknowledged_below", "issued_at_ms")
+    __slots__ = ("client_id", "request_id", "acknowledged_below", "issued_at_ms", "idempotency_key", "untimed")
     CLIENT_ID_FIELD_NUMBER: _ClassVar[int]
     REQUEST_ID_FIELD_NUMBER: _ClassVar[int]
     ACKNOWLEDGED_BELOW_FIELD_NUMBER: _ClassVar[int]
     ISSUED_AT_MS_FIELD_NUMBER: _ClassVar[int]
+    IDEMPOTENCY_KEY_FIELD_NUMBER: _ClassVar[int]
+    UNTIMED_FIELD_NUMBER: _ClassVar[int]
     client_id: bytes
     request_id: int
     acknowledged_below: int
     issued_at_ms: int
-    def __init__(self, client_id: _Optional[bytes] = ..., request_id: _Optional[int] = ..., acknowledged_below: _Optional[int] = ..., issued_at_ms: _Optional[int] = ...) -> None: ...
+    idempotency_key: bytes
+    untimed: bool
+    def __init__(self, client_id: _Optional[bytes] = ..., request_id: _Optional[int] = ..., acknowledged_below: _Optional[int] = ..., issued_at_ms: _Optional[int] = ..., idempotency_key: _Optional[bytes] = ..., untimed: _Optional[bool] = ...) -> None: ...
 
 class Condition(_message.Message):
     __slots__ = ("if_absent", "if_version", "fence")

@@ -193,8 +193,17 @@ public final class Errors {
           LEASED,
           "the key is a lease, or is attached to one, and lives as long as that; nothing was changed. Renew the lease, write an attached key with a fence that attaches, or replace the key with a plain put");
     }
+    if (version == Outcome.ConditionFailed.KEY_REUSED) {
+      return idempotencyKeyReused();
+    }
     String now = version == 0 ? "the key does not exist" : "the key is at version " + version;
     return checkFailed(failed, now, Map.of());
+  }
+
+  public static Failure idempotencyKeyReused() {
+    return invalid(
+        "INVALID_IDENTITY",
+        "a different request has used this idempotency key within the last hour; nothing was changed now. Send a retry exactly as the first attempt, and give a new request a new key");
   }
 
   /// @param now what was found instead of what the condition requires, as text for the message

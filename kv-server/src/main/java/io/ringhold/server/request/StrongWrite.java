@@ -8,7 +8,7 @@ import io.ringhold.server.shard.ReadModifyWrite;
 import io.ringhold.server.shard.Receipt;
 import io.ringhold.server.shard.RequestIdentity;
 import java.util.List;
-import java.util.stream.LongStream;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// A client's request to put, edit or delete one or more keys of a STRONG keyspace.
@@ -34,8 +34,8 @@ public record StrongWrite(
     public static Done of(Outcome.Written written) {
       return new Done(
           // A renewal has no operation, but a version.
-          LongStream.range(0, Math.max(1, written.existed().size()))
-              .mapToObj(i -> written.firstVersion() + i)
+          IntStream.range(0, Math.max(1, written.existed().size()))
+              .mapToObj(written::version)
               .toList(),
           List.of(written.receipt()),
           written.existed(),

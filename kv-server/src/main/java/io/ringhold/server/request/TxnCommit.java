@@ -55,8 +55,13 @@ record TxnCommit(
     if (identity != null && !txn.writes().isEmpty()) {
       return idOf(identity).thenCompose(this::runAs);
     }
-    Function<Long, CompletableFuture<Transaction.Done>> runAt =
-        atMs -> runAs(coordinators().newId(txn, atMs));
+    return withNewId(this::runAs);
+  }
+
+  /// Runs a step with an id that is dated now, for a request that brings no date of its own.
+  private <T> CompletableFuture<T> withNewId(Function<TxnId, CompletableFuture<T>> step) {
+    Function<Long, CompletableFuture<T>> runAt =
+        atMs -> step.apply(coordinators().newId(txn, atMs));
     var first = runAt.apply(requests.nowMs().getAsLong());
     // A shard may be further ahead than this node knew. No other call had that id, so nothing was
     // applied then.
@@ -113,11 +118,25 @@ record TxnCommit(
   }
 
   private CompletableFuture<TxnId> idOf(RequestIdentity identity) {
+    if (!(identity.key() instanceof RequestIdentity.Key key
+        && requests.keyspaces().allows(Feature.IDEMPOTENCY_KEYS))) {
+      return datedByClient(identity);
+    }
+    Function<TxnId, CompletableFuture<TxnId>> register =
+        id -> coordinators().register(id, key.hash(), txn, caller.dispatchContext());
+    return key.isTimed()
+        ? datedByClient(identity).thenCompose(register)
+        : withNewId(now ->
+            register.apply(new TxnId(now.issuedAtMs(), identity.clientId(), identity.requestId())));
+  }
+
+  private CompletableFuture<TxnId> datedByClient(RequestIdentity identity) {
     // The time is part of a transaction's name, so with another one a retry would be applied again.
     if (!identity.isTimed()) {
       throw Errors.invalid(
           "INVALID_IDENTITY",
-          "this write is a transaction, and its retries can be recognised only by an idempotency key that contains its time; nothing was changed. Use a UUID of version 7");
+          "this write is a transaction, which takes only a UUID of version 7 as its idempotency key until all nodes have reported feature level %d; nothing was changed. A new cluster needs a few seconds for that. Otherwise upgrade all nodes"
+              .formatted(Feature.IDEMPOTENCY_KEYS.level()));
     }
     long nowMs = requests.nowMs().getAsLong();
     if (identity.issuedAtMs() > nowMs + CLOCK_AHEAD_MS_MAX) {

@@ -77,7 +77,7 @@ public final class LeaderDispatcher {
       case Route.Refused(var refusal) -> CompletableFuture.failedFuture(Errors.refused(refusal));
       case Route.Local(var replica) ->
           shards
-              .propose(replica, shard, step, step.work() == null ? null : use, context)
+              .propose(replica, shard, step, step.onlyEnds() ? null : use, context)
               .thenApply(Errors::replied);
       case Route.Remote(var node) ->
           shards.forwardToLeader(

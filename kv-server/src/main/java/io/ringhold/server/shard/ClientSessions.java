@@ -112,6 +112,9 @@ final class ClientSessions {
 
     record Refuse(String why) implements Verdict {}
 
+    /// Another request has used the idempotency key.
+    record KeyReused() implements Verdict {}
+
     /// The request is dated too far after the shard's time, and has not been applied before.
     record TooEarly(long aheadMs, long allowedMs) implements Verdict {}
   }
@@ -125,6 +128,9 @@ final class ClientSessions {
     if (session != null && request.requestId() < session.floor) {
       return new Verdict.Refuse(
           "request ids of this client below %d are forgotten".formatted(session.floor));
+    }
+    if (!request.isTimed()) {
+      return new Verdict.Apply();
     }
     long issuedAtMs = request.issuedAtMs();
     if (issuedAtMs <= (session == null ? forgottenIssuedAtMs : session.beganAboveIssuedAtMs)) {

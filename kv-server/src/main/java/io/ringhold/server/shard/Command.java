@@ -15,6 +15,12 @@ import org.jspecify.annotations.Nullable;
 
 /// A command for a shard's state machine, replicated through its Raft log.
 public sealed interface Command {
+  /// Returns the command in a form that builds below feature level 13 can read. A session then
+  /// keeps its answer.
+  default Command withoutIdempotencyKey() {
+    return this;
+  }
+
   /// Applies all operations or none. Every condition is checked against the state before the write.
   record Write(@Nullable RequestIdentity identity, List<Operation> operations) implements Command {
     /// An empty write. Its log entry only advances the shard's clock.
@@ -22,6 +28,11 @@ public sealed interface Command {
 
     public Write {
       operations = List.copyOf(operations);
+    }
+
+    @Override
+    public Write withoutIdempotencyKey() {
+      return identity == null ? this : new Write(identity.withoutKey(), operations);
     }
   }
 
@@ -32,12 +43,17 @@ public sealed interface Command {
       List<Bytes> keys = Lists.transform(write.operations(), Operation::key);
       return new Attempt(id, Collections.min(keys, Comparator.comparingInt(Bytes::length)), 0, 0);
     }
+
+    @Override
+    public Queued withoutIdempotencyKey() {
+      return new Queued(id, write.withoutIdempotencyKey());
+    }
   }
 
   /// One step of a transaction (ADR 36).
   record Transact(TxnLogCommand step) implements Command {
-    /// Returns what the step checks, reads and writes. Returns null for the steps that only end an
-    /// attempt, which must get through even when new work is refused.
+    /// Returns what the step checks, reads and writes. Returns null for the steps that touch no
+    /// key.
     public @Nullable Txn work() {
       return switch (step) {
         case TxnLogCommand.Commit commit -> commit.txn();
@@ -46,6 +62,11 @@ public sealed interface Command {
         case TxnLogCommand.Check check -> check.part();
         default -> null;
       };
+    }
+
+    /// Whether the step only ends an attempt, and so must get through even on a full disk.
+    public boolean onlyEnds() {
+      return work() == null && !(step instanceof TxnLogCommand.Register);
     }
   }
 

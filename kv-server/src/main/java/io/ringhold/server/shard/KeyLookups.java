@@ -73,6 +73,8 @@ public final class KeyLookups {
       switch (command) {
         case Command.Write write -> add(write, lookups);
         case Command.Queued queued -> add(queued.write(), lookups);
+        case Command.Transact(TxnLogCommand.Register(var attempt, var key)) ->
+            lookups.add(row(IdempotencyRows.nameOfTransaction(key, attempt.anchor())));
         case Command.Transact step when step.work() instanceof Txn work ->
             add(work, step.step() instanceof TxnLogCommand.Prepare, lookups);
         default -> {}
@@ -81,7 +83,14 @@ public final class KeyLookups {
     return lookups;
   }
 
+  private static Lookup row(Bytes name) {
+    return new Lookup.Key(name, false, true);
+  }
+
   private void add(Command.Write write, List<Lookup> lookups) {
+    for (Bytes name : IdempotencyRows.names(write)) {
+      lookups.add(row(name));
+    }
     for (Operation operation : write.operations()) {
       boolean editsValue =
           operation instanceof Operation.Edit edit

@@ -33,6 +33,7 @@ public final class LogEntryCodec {
   private static final byte TRANSACT = 10;
   private static final byte QUEUED = 11;
   private static final byte KEEP_KEYSPACE_HISTORY = 12;
+  private static final byte WRITE_WITH_KEY = 13;
   private static final byte PUT = 0;
   private static final byte DELETE = 1;
   private static final byte INCREMENT = 32;
@@ -51,6 +52,7 @@ public final class LogEntryCodec {
 
   private static final byte IF_HELD_ATTACH = 17;
   private static final int IDENTITY_BYTES = RequestIdentity.CLIENT_ID_BYTES + 3 * Long.BYTES;
+  private static final int KEY_BYTES = RequestIdentity.Key.BYTES + 1;
 
   private LogEntryCodec() {}
 
@@ -74,8 +76,9 @@ public final class LogEntryCodec {
         }
         yield bytes;
       }
-      case Command.Write(var _, var operations) -> {
+      case Command.Write(var identity, var operations) -> {
         int bytes = 1 + IDENTITY_BYTES + Integer.BYTES;
+        bytes += identity == null || identity.key() == null ? 0 : KEY_BYTES;
         for (Operation operation : operations) {
           bytes += 1 + Long.BYTES + 2 * Integer.BYTES + operation.key().length();
           bytes +=
@@ -145,14 +148,23 @@ public final class LogEntryCodec {
         }
       }
       case Command.Write(var identity, var operations) -> {
-        out.put(identity == null ? WRITE : WRITE_WITH_IDENTITY);
-        if (identity != null) {
-          out.put(identity.clientId().toArray()).putLong(identity.requestId());
-          out.putLong(identity.acknowledgedBelow()).putLong(identity.issuedAtMs());
+        if (identity == null) {
+          out.put(WRITE);
+        } else {
+          encode(identity, out);
         }
         out.putInt(operations.size());
         operations.forEach(operation -> encode(operation, out));
       }
+    }
+  }
+
+  private static void encode(RequestIdentity identity, ByteBuffer out) {
+    out.put(identity.key() == null ? WRITE_WITH_IDENTITY : WRITE_WITH_KEY);
+    out.put(identity.clientId().array()).putLong(identity.requestId());
+    out.putLong(identity.acknowledgedBelow()).putLong(identity.issuedAtMs());
+    if (identity.key() instanceof RequestIdentity.Key(var hash, var isTimed)) {
+      out.put(hash.array()).put((byte) (isTimed ? 1 : 0));
     }
   }
 
@@ -269,11 +281,11 @@ public final class LogEntryCodec {
   }
 
   private static Command.Write decodeWrite(byte kind, ByteBuffer in) {
-    if (kind != WRITE && kind != WRITE_WITH_IDENTITY) {
+    if (kind != WRITE && kind != WRITE_WITH_IDENTITY && kind != WRITE_WITH_KEY) {
       throw new IllegalArgumentException("unknown command kind " + kind);
     }
     return new Command.Write(
-        kind == WRITE ? null : decodeIdentity(in), getList(in, () -> decodeOperation(in)));
+        kind == WRITE ? null : decodeIdentity(kind, in), getList(in, () -> decodeOperation(in)));
   }
 
   private static <T> List<T> getList(ByteBuffer in, Supplier<T> next) {
@@ -289,10 +301,15 @@ public final class LogEntryCodec {
     return new String(getBytes(in).array(), StandardCharsets.UTF_8);
   }
 
-  private static RequestIdentity decodeIdentity(ByteBuffer in) {
-    byte[] clientId = new byte[RequestIdentity.CLIENT_ID_BYTES];
-    in.get(clientId);
-    return new RequestIdentity(Bytes.wrap(clientId), in.getLong(), in.getLong(), in.getLong());
+  private static RequestIdentity decodeIdentity(byte kind, ByteBuffer in) {
+    return new RequestIdentity(
+        getBytes(in, RequestIdentity.CLIENT_ID_BYTES),
+        in.getLong(),
+        in.getLong(),
+        in.getLong(),
+        kind == WRITE_WITH_KEY
+            ? new RequestIdentity.Key(getBytes(in, RequestIdentity.Key.BYTES), in.get() != 0)
+            : null);
   }
 
   private static Operation decodeOperation(ByteBuffer in) {
@@ -332,7 +349,11 @@ public final class LogEntryCodec {
   }
 
   static Bytes getBytes(ByteBuffer in) {
-    byte[] bytes = new byte[length(in)];
+    return getBytes(in, length(in));
+  }
+
+  private static Bytes getBytes(ByteBuffer in, int length) {
+    byte[] bytes = new byte[length];
     in.get(bytes);
     return Bytes.wrap(bytes);
   }

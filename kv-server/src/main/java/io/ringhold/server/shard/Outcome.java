@@ -5,14 +5,32 @@ import java.util.List;
 
 /// The result of a [Command]: what the shard did, a refusal, or that the effect is unknown.
 public sealed interface Outcome {
-  /// @param firstVersion the version of the first operation; each following one has one more
+  /// @param firstVersion the version of the first operation
   /// @param existed for each operation, whether its key had a value before; false for an
   ///   unconditional put, which does not look it up
   /// @param number the numeric result of an edit, as in [ReadModifyWrite.Stored]; otherwise 0
-  record Written(Receipt receipt, long firstVersion, List<Boolean> existed, long number)
+  /// @param scattered the version of each operation if they do not follow each other, and otherwise
+  ///   empty. That happens when a split has divided a write since its first attempt
+  record Written(
+      Receipt receipt, long firstVersion, List<Boolean> existed, long number, List<Long> scattered)
       implements Outcome {
+    public Written(Receipt receipt, long firstVersion, List<Boolean> existed, long number) {
+      this(receipt, firstVersion, existed, number, List.of());
+    }
+
     public Written(Receipt receipt, long firstVersion, List<Boolean> existed) {
       this(receipt, firstVersion, existed, 0);
+    }
+
+    public static Written of(
+        Receipt receipt, List<Long> versions, List<Boolean> existed, long number) {
+      long first = versions.getFirst();
+      boolean haveNoGap = versions.getLast() == first + versions.size() - 1;
+      return new Written(receipt, first, existed, number, haveNoGap ? List.of() : versions);
+    }
+
+    public long version(int operation) {
+      return scattered.isEmpty() ? firstVersion + operation : scattered.get(operation);
     }
   }
 
@@ -28,6 +46,7 @@ public sealed interface Outcome {
     public static final long OVERFLOW = -4;
     public static final long NO_SUCH_KEY = -5;
     public static final long LEASED = -6;
+    public static final long KEY_REUSED = -7;
   }
 
   /// This attempt changed nothing, and the shard no longer knows whether an earlier one was

@@ -4,7 +4,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Encodes and decodes the outcomes of applied writes, which [ClientSessions] keeps for retries.
+/// Encodes and decodes the outcomes of applied writes, which a shard keeps for retries.
 final class OutcomeCodec {
   private static final byte WRITTEN = 1;
   private static final byte CONDITION_FAILED = 2;
@@ -15,7 +15,7 @@ final class OutcomeCodec {
 
   static byte[] encode(Outcome outcome) {
     return switch (outcome) {
-      case Outcome.Written(var receipt, var firstVersion, var existed, var number) -> {
+      case Outcome.Written(var receipt, var firstVersion, var existed, var number, var _) -> {
         int numberBytes = number == 0 ? 0 : Long.BYTES;
         byte[] bytes =
             new byte[1 + RECEIPT_BYTES + Long.BYTES + Short.BYTES + existed.size() + numberBytes];

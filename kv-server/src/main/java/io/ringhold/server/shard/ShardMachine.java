@@ -35,6 +35,8 @@ public final class ShardMachine {
   private final Shard store;
   private final KeyLookups lookups;
   private final ClientSessions sessions;
+  private final InternalRows internal;
+  private final WriteDeduplicator deduplicator;
   private final ChangeHistory history;
   private final Leases leases;
   private final ShardTransactions transactions;
@@ -52,13 +54,16 @@ public final class ShardMachine {
     this.store = store;
     ShardMetadata metadata = ShardMetadata.decode(shard, store.attachment());
     this.sessions = metadata.sessions();
+    this.internal = new InternalRows(store);
+    this.deduplicator = new WriteDeduplicator(sessions, new IdempotencyRows(internal));
     this.history = metadata.history();
     this.lookups = new KeyLookups(store, history);
     this.leases = metadata.leases();
     this.fence = metadata.fence();
     this.arc = metadata.arc();
     this.transactions =
-        new ShardTransactions(shard, store, lookups, metadata, this::arc, deletedBytes::addAndGet);
+        new ShardTransactions(
+            shard, store, internal, lookups, metadata, this::arc, deletedBytes::addAndGet);
   }
 
   /// Returns the keys of all leases and their attached keys, from a checkpoint's [ShardMetadata].
@@ -199,6 +204,9 @@ public final class ShardMachine {
             }
           });
     }
+    if (internal.hasChanges()) {
+      history.note(store, internal.takeChanges(), transactions.stamp());
+    }
     transactions.endEntry(index);
     history.endEntry(nowMs);
     editedBytesInEntry = 0;
@@ -244,11 +252,18 @@ public final class ShardMachine {
   }
 
   /// Returns the command that reserves the shard for a restore, or empty if it has a key in this
-  /// arc. The check may read many deletes, so it is not part of applying the command.
+  /// arc or remembers an idempotency key, whose row the restore would lose. The check may read many
+  /// deletes, so it is not part of applying the command.
   public Optional<Command.Reserve> reservation(Arc asked) {
     try (Snapshot snapshot = store.snapshot();
         Cursor cursor =
-            snapshot.scan(StorageKeys.DATA, Direction.FORWARD, snapshot.position().timestampMs())) {
+            snapshot.scan(StorageKeys.DATA, Direction.FORWARD, snapshot.position().timestampMs());
+        Cursor remembered =
+            snapshot.scan(
+                IdempotencyRows.RANGE, Direction.FORWARD, snapshot.position().timestampMs())) {
+      if (remembered.next()) {
+        return Optional.empty();
+      }
       while (cursor.next()) {
         if (StorageKeys.isIn(asked, cursor.key())) {
           return Optional.empty();
@@ -286,46 +301,13 @@ public final class ShardMachine {
     if (!isOwn(write)) {
       return new Outcome.Refused(split());
     }
-    return transactions.admit(write, place)
-        ? applyOnce(write, receipt, time)
-        : new Outcome.Refused(Refusal.locked(shard));
-  }
-
-  private Outcome applyOnce(Command.Write write, Receipt receipt, EntryTime time) {
-    RequestIdentity identity = write.identity();
-    if (identity == null) {
-      return write(write.operations(), receipt, time);
+    if (!transactions.admit(write, place)) {
+      return new Outcome.Refused(Refusal.locked(shard));
     }
-    return switch (sessions.judge(identity, time)) {
-      case ClientSessions.Verdict.Repeat(Outcome.Written written)
-          when written.existed().size() != write.operations().size() ->
-          new Outcome.SessionExpired(
-              receipt,
-              "this request was applied by an earlier attempt, together with others whose keys belong to another shard since a split. Read the key to find its version",
-              time.nowMs());
-      case ClientSessions.Verdict.Repeat(var answer) -> answer;
-      case ClientSessions.Verdict.Refuse(var why) ->
-          new Outcome.SessionExpired(
-              receipt,
-              "this request was not applied now, and whether an earlier attempt was is no longer known: %s. Read the key to find out"
-                  .formatted(why),
-              time.nowMs());
-      case ClientSessions.Verdict.TooEarly(var aheadMs, var allowedMs) -> {
-        long waitMs = aheadMs - allowedMs;
-        yield new Outcome.ClockAhead(
-            receipt,
-            "the client's clock was at least %d ms ahead of the time of shard %d; not applied. Set that clock; the same request can be sent again in %d ms"
-                .formatted(aheadMs, receipt.shard(), waitMs),
-            waitMs);
-      }
-      case ClientSessions.Verdict.Apply() -> {
-        Outcome outcome = write(write.operations(), receipt, time);
-        if (!(outcome instanceof Outcome.Refused)) {
-          sessions.remember(identity, outcome, time);
-        }
-        yield outcome;
-      }
-    };
+    return write.identity() instanceof RequestIdentity identity
+        ? deduplicator.applyOnce(
+            identity, write, receipt, time, () -> write(write.operations(), receipt, time))
+        : write(write.operations(), receipt, time);
   }
 
   private Outcome write(List<Operation> operations, Receipt receipt, EntryTime time) {

@@ -113,6 +113,9 @@ record ShardMetadata(
     }
     return entry -> {
       Bytes key = Bytes.wrap(entry.copyOfKey());
+      if (IdempotencyRows.isRow(key)) {
+        return arc.contains(IdempotencyRows.hash(key));
+      }
       return key.startsWith(StorageKeys.HISTORY)
           ? key.compareTo(historyFrom) >= 0
           : key.equals(StorageKeys.TRANSACTIONS)

@@ -39,7 +39,12 @@ import org.jspecify.annotations.Nullable;
 /// Only the thread that holds the [ShardMachine] may call it, unless a method says otherwise.
 public final class ShardTransactions implements TxnStorage {
   /// The limits of transactions. All replicas must agree, so a change needs a new feature level.
-  public static final TxnLimits LIMITS = new TxnLimits(2_000, 600_000, 3 << 20, 16 << 10, 8 << 20);
+  ///
+  /// A transaction can be registered up to 10 minutes after its date. Its rows outlast its
+  /// idempotency key by that, and by 10 more for shards whose time is ahead of the anchor's.
+  public static final TxnLimits LIMITS =
+      new TxnLimits(
+          2_000, 600_000, IdempotencyRows.KEEP_MS + 1_200_000, 3 << 20, 16 << 10, 8 << 20);
 
   static final long LOCKED = -1;
 
@@ -51,6 +56,7 @@ public final class ShardTransactions implements TxnStorage {
   private final Supplier<Arc> arc;
   private final LongConsumer onDelete;
   private final TransactionRowStore rows;
+  private final IdempotencyRows idempotency;
   private @Nullable Participant participant;
   private EntryTime time;
   private boolean claimsStopAll;
@@ -63,6 +69,7 @@ public final class ShardTransactions implements TxnStorage {
   ShardTransactions(
       int shard,
       Shard store,
+      InternalRows internal,
       KeyLookups lookups,
       ShardMetadata metadata,
       Supplier<Arc> arc,
@@ -74,11 +81,12 @@ public final class ShardTransactions implements TxnStorage {
     this.leases = metadata.leases();
     this.arc = arc;
     this.onDelete = onDelete;
-    this.rows = new TransactionRowStore(store);
+    this.rows = new TransactionRowStore(store, internal);
+    this.idempotency = new IdempotencyRows(internal);
     LogPosition applied = store.applied();
     this.time = new EntryTime(applied.timestampMs(), applied.timestampMs(), false);
     open(metadata.marks());
-    publish(applied.index());
+    endEntry(applied.index());
   }
 
   /// Returns the id by which watchers and clients know a transaction. It is a hash that hides the
@@ -126,13 +134,6 @@ public final class ShardTransactions implements TxnStorage {
   }
 
   void endEntry(long index) {
-    if (participant != null && rows.takeChanges() instanceof WriteBatch notes && notes.size() > 0) {
-      history.note(store, notes, stamp());
-    }
-    publish(index);
-  }
-
-  private void publish(long index) {
     completeAtMs = participant == null ? time.nowMs() : participant.completeAtMs();
     isAtRest = participant == null || participant.isAtRest();
     if (participant != null && participant.hasLocks()) {
@@ -373,6 +374,16 @@ public final class ShardTransactions implements TxnStorage {
   @Override
   public void remove(TxnRow.Name name) {
     rows.remove(name);
+  }
+
+  @Override
+  public @Nullable TxnId registered(Bytes key, Bytes anchor) {
+    return idempotency.registered(key, anchor, time);
+  }
+
+  @Override
+  public void register(Bytes key, Bytes anchor, TxnId txn) {
+    idempotency.register(key, anchor, txn, time);
   }
 
   @Override

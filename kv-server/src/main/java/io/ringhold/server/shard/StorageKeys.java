@@ -13,10 +13,10 @@ public final class StorageKeys {
   /// The prefix of the keys of a shard's [ChangeHistory]. No keyspace has this id.
   static final Bytes HISTORY = prefix(-1);
 
-  /// The prefix of the keys of a shard's [TransactionRowStore].
+  /// The prefix of the keys of a shard's [InternalRows].
   static final Bytes TRANSACTIONS = prefix(-2);
 
-  /// The range of all keyspaces' keys, without the internal rows of transactions and history.
+  /// The range of all keyspaces' keys, without the [InternalRows] and the history.
   public static final KeyRange DATA = new KeyRange(Bytes.EMPTY, TRANSACTIONS);
 
   private StorageKeys() {}

@@ -8,24 +8,20 @@ import io.ringhold.storage.Direction;
 import io.ringhold.storage.Shard;
 import io.ringhold.storage.Snapshot;
 import io.ringhold.storage.Versioned;
-import io.ringhold.storage.WriteBatch;
 import io.ringhold.txn.TxnCodec;
+import io.ringhold.txn.TxnId;
 import io.ringhold.txn.TxnRow;
-import java.util.LinkedHashMap;
-import java.util.Map;
-import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Stores transaction rows, such as intents and decisions, beside a shard's keys, so that flushes,
-/// splits and transfers carry them. Finished rows expire like values.
+/// Stores transaction rows, such as intents and decisions, as [InternalRows]. Finished rows expire
+/// like values.
 final class TransactionRowStore {
   private final Shard store;
+  private final InternalRows rows;
 
-  /// The rows that the entry being applied has changed. An empty value marks a removed row.
-  private final Map<TxnRow.Name, Optional<TxnRow>> changed = new LinkedHashMap<>();
-
-  TransactionRowStore(Shard store) {
+  TransactionRowStore(Shard store, InternalRows rows) {
+    this.rows = rows;
     this.store = store;
   }
 
@@ -45,21 +41,16 @@ final class TransactionRowStore {
   }
 
   @Nullable TxnRow get(TxnRow.Name name) {
-    if (changed.get(name) instanceof Optional<TxnRow> row) {
-      return row.orElse(null);
-    }
     Bytes key = stored(name);
-    return store.get(key) instanceof Versioned found
-        ? TxnCodec.row(name(key), found.value())
-        : null;
+    return rows.get(key) instanceof Versioned found ? TxnCodec.row(name(key), found.value()) : null;
   }
 
   void put(TxnRow row) {
-    changed.put(row.name(), Optional.of(row));
+    rows.put(stored(row.name()), TxnCodec.encode(row), expiry(row));
   }
 
   void remove(TxnRow.Name name) {
-    changed.put(name, Optional.empty());
+    rows.remove(stored(name));
   }
 
   /// Visits the stored rows in `arc` of transactions issued at `issuedFromMs` or later. It misses
@@ -76,19 +67,10 @@ final class TransactionRowStore {
     }
   }
 
-  WriteBatch takeChanges() {
-    var batch = new WriteBatch();
-    changed.forEach((name, row) ->
-        row.ifPresentOrElse(
-            one -> batch.put(stored(name), TxnCodec.encode(one), expiry(one)),
-            () -> batch.delete(stored(name))));
-    changed.clear();
-    return batch;
-  }
-
   private static long expiry(TxnRow row) {
+    TxnId txn = row.attempt().txn();
     return row.isFinished()
-        ? row.attempt().txn().issuedAtMs() + ShardTransactions.LIMITS.keepMs()
+        ? txn.issuedAtMs() + ShardTransactions.LIMITS.keepMs(txn)
         : Versioned.NEVER;
   }
 }

@@ -34,7 +34,7 @@ public record TransactionTrace(
   public static List<TransactionTrace> in(Shard store, Arc arc) {
     var open = new LinkedHashSet<TransactionTrace>();
     var finished = new LinkedHashSet<TransactionTrace>();
-    new TransactionRowStore(store)
+    new TransactionRowStore(store, new InternalRows(store))
         .scan(
             arc,
             0,

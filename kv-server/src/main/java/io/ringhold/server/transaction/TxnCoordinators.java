@@ -22,6 +22,7 @@ import io.ringhold.server.shard.ShardTransactions;
 import io.ringhold.server.time.BatchingScope;
 import io.ringhold.server.time.Time;
 import io.ringhold.server.tracing.RequestSpan;
+import io.ringhold.txn.Attempt;
 import io.ringhold.txn.Coordinator;
 import io.ringhold.txn.Coordinator.Plan;
 import io.ringhold.txn.Txn;
@@ -31,6 +32,7 @@ import io.ringhold.txn.TxnFailureReason;
 import io.ringhold.txn.TxnId;
 import io.ringhold.txn.TxnLogCommand;
 import io.ringhold.txn.TxnOutcome;
+import io.ringhold.txn.TxnReply;
 import io.ringhold.txn.TxnResolver;
 import io.ringhold.txn.TxnWrite;
 import io.ringhold.txn.TxnWriteResult;
@@ -115,6 +117,25 @@ public final class TxnCoordinators {
   /// Records the current times of the local replicas, with which [#newId] dates transactions.
   public void noteTimes(List<Replica> replicas) {
     shardTimes = ShardTimes.of(replicas);
+  }
+
+  /// Returns the id that all calls with this idempotency key run under, without blocking.
+  ///
+  /// @param id identifies the request, and has the date that it gets if this call is the first
+  public CompletableFuture<TxnId> register(TxnId id, Bytes key, Txn txn, DispatchContext context) {
+    return new TxnRegistration(
+            transport(false, DiskUse.of(txn), context.span()), time, context.deadline())
+        .start(new TxnLogCommand.Register(new Attempt(id, txn.anchor(), 0, 0), key))
+        .thenCompose(reply ->
+            switch (reply) {
+              case TxnReply.Registered(var first) when first.isOfRequest(id) ->
+                  CompletableFuture.completedFuture(first);
+              case TxnReply.Registered _ -> throw Errors.idempotencyKeyReused();
+              default ->
+                  BlockingTask.<TxnId>fork(() -> {
+                    throw forgotten(txn, context);
+                  });
+            });
   }
 
   /// Runs a transaction without blocking. The result fails with a [Failure] if it has no answer.
@@ -242,11 +263,7 @@ public final class TxnCoordinators {
     Failure trouble = ended.trouble();
     return switch (reason) {
       case TOO_LARGE -> Errors.readsTooMuch(ShardTransactions.LIMITS.readBytes());
-      case FORGOTTEN ->
-          Errors.transactionForgotten(
-              shards.shardOfStored(txn.anchor()),
-              ShardTransactions.LIMITS.keepMs(),
-              shardTimeMs(txn, context));
+      case FORGOTTEN -> forgotten(txn, context);
       case FULL ->
           Errors.overloaded(
               "a shard has no room for the locks of another transaction; not applied, try again later");
@@ -262,6 +279,13 @@ public final class TxnCoordinators {
                     "a shard of the transaction did not answer in time; not applied, try again"));
       }
     };
+  }
+
+  private Failure forgotten(Txn txn, DispatchContext context) throws InterruptedException {
+    return Errors.transactionForgotten(
+        shards.shardOfStored(txn.anchor()),
+        ShardTransactions.LIMITS.keepMs(),
+        shardTimeMs(txn, context));
   }
 
   /// Returns the key among `awaited` whose lock blocked the transaction, or null if unknown.

@@ -112,13 +112,16 @@ public final class ForwardedRequests {
   private static void identify(
       Command.Write write, Consumer<io.ringhold.api.v1.RequestIdentity> request) {
     if (write.identity() instanceof RequestIdentity identity) {
-      request.accept(
+      var wire =
           io.ringhold.api.v1.RequestIdentity.newBuilder()
               .setClientId(Responses.wrap(identity.clientId()))
               .setRequestId(identity.requestId())
               .setAcknowledgedBelow(identity.acknowledgedBelow())
-              .setIssuedAtMs(identity.issuedAtMs())
-              .build());
+              .setIssuedAtMs(identity.issuedAtMs());
+      if (identity.key() instanceof RequestIdentity.Key(var hash, var isTimed)) {
+        wire.setIdempotencyKey(Responses.wrap(hash)).setUntimed(!isTimed);
+      }
+      request.accept(wire.build());
     }
   }
 

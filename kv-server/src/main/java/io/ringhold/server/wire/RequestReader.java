@@ -111,7 +111,10 @@ public final class RequestReader {
               bytes(wire.getClientId()),
               wire.getRequestId(),
               wire.getAcknowledgedBelow(),
-              wire.getIssuedAtMs())
+              wire.getIssuedAtMs(),
+              wire.getIdempotencyKey().isEmpty()
+                  ? null
+                  : new RequestIdentity.Key(bytes(wire.getIdempotencyKey()), !wire.getUntimed()))
           : null;
     } catch (IllegalArgumentException e) {
       throw Errors.invalid(

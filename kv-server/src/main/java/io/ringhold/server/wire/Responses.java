@@ -43,12 +43,13 @@ public final class Responses {
 
   /// Decodes a batch response. Older builds omit whether keys existed, which then reads as false.
   public static Outcome.Written outcome(BatchResponse response) {
-    return new Outcome.Written(
+    return Outcome.Written.of(
         receipt(response.getReceipts(0)),
-        response.getVersions(0),
+        response.getVersionsList(),
         response.getExistedCount() > 0
             ? response.getExistedList()
-            : Collections.nCopies(response.getVersionsCount(), false));
+            : Collections.nCopies(response.getVersionsCount(), false),
+        0);
   }
 
   public static QueryResult.Value answer(GetResponse response) {

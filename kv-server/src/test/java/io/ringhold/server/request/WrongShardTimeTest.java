@@ -77,6 +77,7 @@ class WrongShardTimeTest {
   private final List<ShardMachine> machines = new ArrayList<>();
   private final Set<String> dropped = ConcurrentHashMap.newKeySet();
   private final Map<String, Failure> pageFailures = new ConcurrentHashMap<>();
+  private volatile ClusterState state;
   private Engine engine;
   private NodeWithoutShards node;
   private Requests requests;
@@ -98,7 +99,7 @@ class WrongShardTimeTest {
         new AccessPolicy(
             Map.of("r", List.of(Grant.forCluster(Permission.ADMIN))),
             Map.of("alice", new AccessPolicy.User(List.of("r"), List.of(), new Quota(0, 0))));
-    ClusterState state =
+    state =
         States.with(States.of(1, List.of("a"), List.of(List.of("a"))), access)
             .withFeatureLevel(Feature.TRANSACTIONS.level());
     node = new NodeWithoutShards(root);
@@ -151,6 +152,27 @@ class WrongShardTimeTest {
   }
 
   @Test
+  void aKeyWithoutATimeIsDatedOnceForAllRetries() throws InterruptedException {
+    state = state.withFeatureLevel(Feature.IDEMPOTENCY_KEYS.level());
+    apply(0, Command.Write.NOTHING, AHEAD_MS);
+    List<Long> versions = commit(untimed(1, NOW_MS));
+    apply(0, Command.Write.NOTHING, AHEAD_MS + 3_600_000);
+    apply(1, Command.Write.NOTHING, AHEAD_MS + 3_600_000);
+
+    assertThat(commit(untimed(1, NOW_MS + 1))).isEqualTo(versions);
+    assertThatExceptionOfType(Failure.class)
+        .isThrownBy(() -> commit(untimed(2, NOW_MS)))
+        .withMessageContaining("a different request has used this idempotency key");
+  }
+
+  @Test
+  void aKeyWithoutATimeWaitsForTheFeatureLevel() {
+    assertThatExceptionOfType(Failure.class)
+        .isThrownBy(() -> commit(untimed(1, NOW_MS)))
+        .withMessageContainingAll("version 7", "feature level 13");
+  }
+
+  @Test
   void allPartsOfASnapshotEndWhenItsReaderCannotGoOn() {
     readLaterPage("busy", "", Errors.overloaded("busy"));
     readLaterPage("clocks", "", Errors.refused(Refusal.clocksDiffer(1, 5_000)));
@@ -175,6 +197,11 @@ class WrongShardTimeTest {
 
   private static RequestIdentity identity(long request, long atMs) {
     return new RequestIdentity(Bytes.utf8("client-id-is-16b"), request, 0, atMs);
+  }
+
+  private static RequestIdentity untimed(long request, long atMs) {
+    var key = new RequestIdentity.Key(Bytes.utf8("a-key-of-16-byte"), false);
+    return new RequestIdentity(Bytes.utf8("client-id-is-16b"), request, 0, atMs, key);
   }
 
   private List<Long> commit(@Nullable RequestIdentity identity) throws InterruptedException {

@@ -136,8 +136,8 @@ class ClientSessionsTest {
     assertThat(othersRefusedInAFlood(false)).isPositive();
   }
 
-  /// Four minutes of 250 idempotency keys a second, dated 55 s ahead, each sent again 100 s later.
-  /// The others' requests are a second old. A second replica is restarted now and then.
+  /// Four minutes of 250 new clients a second, dated 55 s ahead, each sent again 100 s later. The
+  /// others' requests are a second old. A second replica is restarted now and then.
   private int othersRefusedInAFlood(boolean guardsWatermark) {
     ClientSessions restarted = new ClientSessions();
     Set<RequestIdentity> applied = new HashSet<>();

@@ -59,7 +59,14 @@ final class RandomLog {
         Bytes.wrap(client),
         requests,
         Math.max(0, requests - random.nextInt(40)),
-        clockMs - random.nextInt(5_000));
+        clockMs - random.nextInt(5_000),
+        random.nextInt(3) == 0 ? key() : null);
+  }
+
+  private RequestIdentity.Key key() {
+    byte[] hash = new byte[RequestIdentity.Key.BYTES];
+    hash[0] = (byte) random.nextInt(50);
+    return new RequestIdentity.Key(Bytes.wrap(hash), random.nextBoolean());
   }
 
   private List<Operation> operations() {

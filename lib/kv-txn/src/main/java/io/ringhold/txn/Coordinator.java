@@ -150,7 +150,8 @@ public final class Coordinator implements TxnStateMachine {
           phase == Phase.ABORTING ? endUnconfirmed(reason) : giveUp(reason);
       case TxnReply.Elsewhere _, TxnReply.Silent _ ->
           givenUp == null ? repeat(sent) : endUnconfirmed(givenUp);
-      case TxnReply.Done _ -> throw new IllegalArgumentException(reply + " is no reply to " + sent);
+      case TxnReply.Done _, TxnReply.Registered _ ->
+          throw new IllegalArgumentException(reply + " is no reply to " + sent);
     };
   }
 

@@ -77,6 +77,7 @@ public final class Participant {
     Attempt attempt = command.attempt();
     List<Bytes> anchor = List.of(attempt.anchor());
     return switch (command) {
+      case TxnLogCommand.Register(var _, var key) -> register(attempt, key);
       case TxnLogCommand.Commit(var _, var txn) ->
           unlessOver(attempt, anchor, () -> commit(attempt, txn, target));
       case TxnLogCommand.PrepareAndDecide last ->
@@ -104,6 +105,23 @@ public final class Participant {
         yield new TxnReply.Done(Map.of());
       }
     };
+  }
+
+  /// Before the cluster had reached feature level 13, the transaction may have run under the id of
+  /// `attempt` itself. Then it keeps that id, and it is refused if that can no longer be told.
+  private TxnReply register(Attempt attempt, Bytes key) {
+    if (rows.registered(key, attempt.anchor()) instanceof TxnId first) {
+      return new TxnReply.Registered(first);
+    }
+    if (find(TxnRow.Name.ofDecision(attempt)) != null) {
+      return new TxnReply.Registered(attempt.txn());
+    }
+    if (isForgotten(attempt.txn())) {
+      return new TxnReply.Refused(TxnFailureReason.FORGOTTEN);
+    }
+    TxnId txn = attempt.txn().asRegistered();
+    rows.register(key, attempt.anchor(), txn);
+    return new TxnReply.Registered(txn);
   }
 
   /// Drops the attempt's queued lock requests. Replies with the decision if it is recorded here,
@@ -134,7 +152,7 @@ public final class Participant {
   }
 
   private boolean isForgotten(TxnId txn) {
-    return txn.issuedAtMs() <= nowMs - limits.keepMs();
+    return txn.issuedAtMs() <= nowMs - limits.keepMs(txn);
   }
 
   private TxnReply commit(Attempt attempt, Txn txn, List<Bytes> keys) {

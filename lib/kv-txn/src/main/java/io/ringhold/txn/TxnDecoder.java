@@ -58,6 +58,7 @@ final class TxnDecoder {
           new TxnLogCommand.PrepareAndDecide(
               attempt, txn(), committed(), in.getLong(), list(this::key));
       case 9 -> new TxnLogCommand.Check(attempt, list(this::condition));
+      case 10 -> new TxnLogCommand.Register(attempt, bytes());
       default -> throw bad("an unknown command");
     };
   }
@@ -73,6 +74,7 @@ final class TxnDecoder {
           new TxnReply.Refused(TxnCodec.REASONS.get(atMost(in.get(), TxnCodec.REASONS.size() - 1)));
       case 7 -> new TxnReply.Elsewhere();
       case 8 -> new TxnReply.Silent();
+      case 9 -> new TxnReply.Registered(id());
       default -> throw bad("an unknown reply");
     };
   }

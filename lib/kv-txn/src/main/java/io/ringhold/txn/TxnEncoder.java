@@ -42,6 +42,7 @@ final class TxnEncoder {
               var prepared) ->
           u8(8).txn(part).committed(votes).i64(readBytes).list(prepared, this::key);
       case TxnLogCommand.Check(var _, var conditions) -> u8(9).list(conditions, this::condition);
+      case TxnLogCommand.Register(var _, var key) -> u8(10).bytes(key);
     };
   }
 
@@ -56,6 +57,7 @@ final class TxnEncoder {
       case TxnReply.Refused(var reason) -> u8(6).u8(TxnCodec.REASONS.indexOf(reason));
       case TxnReply.Elsewhere _ -> u8(7);
       case TxnReply.Silent _ -> u8(8);
+      case TxnReply.Registered(var txn) -> u8(9).id(txn);
     };
   }
 

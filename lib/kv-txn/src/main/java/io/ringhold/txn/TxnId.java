@@ -12,6 +12,22 @@ public record TxnId(long issuedAtMs, Bytes client, long request) implements Comp
           .thenComparing(TxnId::client)
           .thenComparingLong(TxnId::request);
 
+  /// Returns the id that this transaction gets when it is registered under an idempotency key. The
+  /// id itself says so, because every shard must keep its rows for longer.
+  public TxnId asRegistered() {
+    return new TxnId(issuedAtMs, client, -request);
+  }
+
+  /// A client's request numbers are positive. A queued write has a random one, but no client.
+  boolean isRegistered() {
+    return request < 0 && client.length() > 0;
+  }
+
+  /// Whether both ids are of the same request, whatever their dates are.
+  public boolean isOfRequest(TxnId other) {
+    return client.equals(other.client) && (request == other.request || request == -other.request);
+  }
+
   @Override
   public int compareTo(TxnId other) {
     return ORDER.compare(this, other);

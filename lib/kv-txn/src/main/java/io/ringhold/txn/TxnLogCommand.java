@@ -8,6 +8,10 @@ import java.util.stream.Stream;
 public sealed interface TxnLogCommand {
   Attempt attempt();
 
+  /// Asks for the id under which a transaction with an idempotency key runs. An id has a date, and
+  /// a key need not, so the anchor's shard remembers the id of the first call for all retries.
+  record Register(Attempt attempt, Bytes key) implements TxnLogCommand {}
+
   /// Commits a whole transaction whose keys are all in one shard, in a single log entry.
   record Commit(Attempt attempt, Txn txn) implements TxnLogCommand {}
 
@@ -56,7 +60,7 @@ public sealed interface TxnLogCommand {
       case Check check ->
           Stream.concat(Stream.of(attempt().anchor()), check.part().keys().stream()).toList();
       case Resolve resolve -> resolve.keys();
-      case Decide _, Abort _, Settle _ -> List.of(attempt().anchor());
+      case Register _, Decide _, Abort _, Settle _ -> List.of(attempt().anchor());
     };
   }
 }

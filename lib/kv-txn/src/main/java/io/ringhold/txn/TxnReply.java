@@ -6,6 +6,9 @@ import java.util.Map;
 
 /// A shard's response to a [TxnLogCommand].
 public sealed interface TxnReply {
+  /// The id that belongs to an idempotency key. It is that of another request if the key is reused.
+  record Registered(TxnId txn) implements TxnReply {}
+
   /// A shard's vote on its prepared part. Only a vote to commit has left intents.
   record Voted(TxnAnswer answer) implements TxnReply {}
 

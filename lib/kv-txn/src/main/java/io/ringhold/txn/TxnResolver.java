@@ -62,7 +62,7 @@ public final class TxnResolver implements TxnStateMachine {
           sent instanceof TxnLogCommand.Resolve(var _, var keys, var resolution)
               ? commands(keys, resolution).<TxnAction>map(TxnAction.SendLater::new).toList()
               : List.of(new TxnAction.SendLater(sent));
-      case TxnReply.Voted _, TxnReply.Blocked _ ->
+      case TxnReply.Voted _, TxnReply.Blocked _, TxnReply.Registered _ ->
           throw new IllegalArgumentException(reply + " is no reply to " + sent);
     };
   }

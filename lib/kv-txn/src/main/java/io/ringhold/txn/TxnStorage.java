@@ -40,13 +40,19 @@ public interface TxnStorage {
   List<TxnWriteResult> write(List<TxnWrite> writes, TxnId txn, long timeMs);
 
   /// Returns a transaction's lock, end marker or decision, or null. One that needs no more work may
-  /// be gone [TxnLimits#keepMs] after the transaction was issued.
+  /// be gone [TxnLimits#keepMs(TxnId)] after the transaction was issued.
   @Nullable TxnRow get(TxnRow.Name name);
 
   /// Stores a row, replacing any row of the same name.
   void put(TxnRow row);
 
   void remove(TxnRow.Name name);
+
+  /// Returns the id that an idempotency key has at this anchor, or null if it is not remembered.
+  @Nullable TxnId registered(Bytes key, Bytes anchor);
+
+  /// Remembers the id of an idempotency key, for less than [TxnLimits#registeredKeepMs].
+  void register(Bytes key, Bytes anchor, TxnId txn);
 
   /// Visits this shard's locks, end markers and decisions of transactions issued from this time on.
   void scan(long issuedFromMs, Consumer<TxnRow> visitor);

@@ -304,7 +304,7 @@ class CoordinatorTest {
   @Test
   void theAnchorIsTheShortestKey() {
     var txn = Examples.reading(Bytes.utf8("a".repeat(4_000)), Examples.B, Examples.C);
-    var limits = new TxnLimits(1, 1, 1, 1, 1);
+    var limits = new TxnLimits(1, 1, 1, 1, 1, 1);
     assertThat(
             new Coordinator(_ -> 0, limits, Examples.issuedAt(1), 1, txn, Plan.ANCHOR_LAST).start())
         .containsExactly(

@@ -15,7 +15,7 @@ final class Examples {
   static final Bytes C = Bytes.utf8("c");
   static final IntentResolution ABORTED = new IntentResolution.Aborted();
   static final TxnReply DONE = new TxnReply.Done(Map.of());
-  static final TxnLimits LIMITS = new TxnLimits(100, 10_000, 20, 10, 600);
+  static final TxnLimits LIMITS = new TxnLimits(100, 10_000, 80_000, 20, 10, 600);
 
   private Examples() {}
 

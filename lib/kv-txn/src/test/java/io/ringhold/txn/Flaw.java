@@ -136,6 +136,7 @@ enum Flaw {
     return new TxnLimits(
         limits.abandonedAfterMs(),
         this == FORGOTTEN_AND_NOT_REFUSED ? Long.MAX_VALUE : limits.keepMs(),
+        limits.registeredKeepMs(),
         limits.readBytes(),
         limits.recordedBytes(),
         this == NEVER_FULL ? Long.MAX_VALUE : limits.openBytes());

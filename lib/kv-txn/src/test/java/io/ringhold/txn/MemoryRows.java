@@ -4,6 +4,7 @@ import io.ringhold.bytes.Bytes;
 import io.ringhold.bytes.KeyRange;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -29,6 +30,7 @@ final class MemoryRows implements TxnStorage {
   private final Consumer<Change> watcher;
   private final Map<Bytes, Change> latest = new TreeMap<>();
   private final NavigableMap<Bytes, TxnRow> rows = new TreeMap<>();
+  private final Map<List<Bytes>, TxnId> registered = new HashMap<>();
   private long version;
   private long nowMs;
 
@@ -43,6 +45,7 @@ final class MemoryRows implements TxnStorage {
     givenAway.forEach(copy.keys::remove);
     copy.latest.putAll(latest);
     copy.rows.putAll(rows);
+    copy.registered.putAll(registered);
     copy.version = version;
     copy.nowMs = nowMs;
     return copy;
@@ -168,6 +171,16 @@ final class MemoryRows implements TxnStorage {
   @Override
   public void remove(TxnRow.Name name) {
     rows.remove(TxnCodec.name(name));
+  }
+
+  @Override
+  public @Nullable TxnId registered(Bytes key, Bytes anchor) {
+    return registered.get(List.of(key, anchor));
+  }
+
+  @Override
+  public void register(Bytes key, Bytes anchor, TxnId txn) {
+    registered.put(List.of(key, anchor), txn);
   }
 
   @Override

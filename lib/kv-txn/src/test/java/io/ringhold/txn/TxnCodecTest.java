@@ -66,6 +66,7 @@ class TxnCodecTest {
         new TxnLogCommand.Resolve(ATTEMPT, List.of(A), new IntentResolution.Committed(10)),
         "06 00000001 00000000 000000000000000a");
     assertStored(new TxnLogCommand.Settle(ATTEMPT), "07");
+    assertStored(new TxnLogCommand.Register(ATTEMPT, X), "0a 00000001 78");
     assertStored(
         new TxnLogCommand.PrepareAndDecide(
             ATTEMPT, txn, new TxnAnswer.Committed(10, null), 3, List.of(B)),
@@ -110,6 +111,7 @@ class TxnCodecTest {
     assertStored(new TxnReply.Refused(TxnFailureReason.ANSWER_LOST), "06 04");
     assertStored(new TxnReply.Elsewhere(), "07");
     assertStored(new TxnReply.Silent(), "08");
+    assertStored(new TxnReply.Registered(ATTEMPT.txn()), "09" + ID);
     assertThat(TxnCodec.REASONS).containsExactlyInAnyOrder(TxnFailureReason.values());
   }
 

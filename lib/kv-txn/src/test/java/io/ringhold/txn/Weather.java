@@ -16,11 +16,12 @@ record Weather(
 
   /// No fault, deadline or end of patience, so that nothing hides a deadlock.
   static final Weather CALM =
-      new Weather(0, 0, 0, 0, PLENTY, 0, new TxnLimits(PLENTY, PLENTY, PLENTY, PLENTY, PLENTY));
+      new Weather(
+          0, 0, 0, 0, PLENTY, 0, new TxnLimits(PLENTY, PLENTY, PLENTY, PLENTY, PLENTY, PLENTY));
 
   /// Values expire all the time, and lost messages hold up parts of transactions for as long.
   static final Weather FLEETING =
-      new Weather(5, 0, 0, 0, 300, 100, new TxnLimits(150, PLENTY, PLENTY, PLENTY, PLENTY));
+      new Weather(5, 0, 0, 0, 300, 100, new TxnLimits(150, PLENTY, PLENTY, PLENTY, PLENTY, PLENTY));
 
   static Weather any(World world) {
     return new Weather(
@@ -33,6 +34,7 @@ record Weather(
         new TxnLimits(
             world.any(List.of(15, 60, 150)),
             world.any(List.of(40, 150, PLENTY, PLENTY, PLENTY)),
+            PLENTY,
             world.any(List.of(7, PLENTY, PLENTY, PLENTY)),
             world.any(List.of(4, PLENTY, PLENTY, PLENTY)),
             world.any(List.of(250, PLENTY, PLENTY))));

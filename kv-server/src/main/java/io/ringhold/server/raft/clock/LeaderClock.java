@@ -139,7 +139,11 @@ public final class LeaderClock {
   }
 
   /// Builds the next log entry from these commands, stamped with the median of the nodes' clocks.
-  public LogEntry stamp(List<Command> commands) {
+  public LogEntry stamp(List<Command> gathered) {
+    List<Command> commands =
+        allowed.test(Feature.IDEMPOTENCY_KEYS)
+            ? gathered
+            : gathered.stream().map(Command::withoutIdempotencyKey).toList();
     MedianTime now = now();
     long term = asked.term();
     var known = new LogEntry.Clocks(now.doubtMs(), stopwatch.lap(term), term);

@@ -3,10 +3,14 @@ package io.ringhold.server.raft.clock;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.ringhold.bytes.Bytes;
 import io.ringhold.server.raft.TestCluster;
 import io.ringhold.server.raft.group.LeadershipStatus;
 import io.ringhold.server.raft.group.RaftPeerClient;
+import io.ringhold.server.shard.Command;
+import io.ringhold.server.shard.RequestIdentity;
 import io.ringhold.server.time.Deadline;
+import io.ringhold.txn.TxnId;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -150,6 +154,26 @@ class PeerClocksTest {
       assertThat(clock.await(claim, Deadline.in(Duration.ZERO))).isTrue();
       assertThat(clock.now().doubtMs()).isPositive();
     }
+  }
+
+  @Test
+  void idempotencyKeysAreLoggedOnlyOnceAllNodesCanReadThem() {
+    Bytes id = Bytes.wrap(new byte[RequestIdentity.CLIENT_ID_BYTES]);
+    var keyed = new RequestIdentity(id, 1, 1, NOW_MS, new RequestIdentity.Key(id, false));
+    var plain = new RequestIdentity(id, 1, 1, NOW_MS);
+    try (var clocks =
+        new PeerClocks(new Clocks(Map.of()), () -> NOW, TestCluster.TIMING, Set::of, _ -> {})) {
+      var stopwatch = new EntryStopwatch(() -> 0, () -> 0);
+      var older = new LeaderClock("self", clocks, () -> 0, stopwatch, one -> one.isOnAt(12));
+
+      assertThat(older.stamp(writesOf(keyed)).commands()).isEqualTo(writesOf(plain));
+      assertThat(leaderClock(clocks).stamp(writesOf(keyed)).commands()).isEqualTo(writesOf(keyed));
+    }
+  }
+
+  private static List<Command> writesOf(RequestIdentity identity) {
+    var write = new Command.Write(identity, List.of());
+    return List.of(write, new Command.Queued(new TxnId(0, Bytes.EMPTY, 0), write));
   }
 
   private static LeaderClock leaderClock(PeerClocks clocks) {
