@@ -131,7 +131,7 @@ public final class KvClusterSpec {
   public Failover failover = new Failover();
 
   @Default("{}")
-  public Rebalance rebalance = new Rebalance();
+  public RebalanceSpec rebalance = new RebalanceSpec();
 
   @Default("{}")
   public PodSettings pod = new PodSettings();
@@ -385,25 +385,5 @@ public final class KvClusterSpec {
     Auto,
     /// The operator does so only when you ask for it.
     Manual
-  }
-
-  /// How shards move from member to member.
-  public static final class Rebalance {
-    /// Auto: the operator moves shards so that all members have equal load, for example after new
-    /// members have joined. Manual: you do it with `kv rebalance`.
-    @Default("Auto")
-    public Mode mode = Mode.Auto;
-
-    /// Number of shards that can move at the same time in the whole cluster. 0 lets it grow with
-    /// the number of members.
-    @Default("2")
-    @Min(0)
-    @Max(64)
-    public int movesAtOnce = 2;
-
-    /// Bytes per second that each member can send while shards move. 0 means no limit.
-    @Default("0")
-    @Min(0)
-    public long bytesPerSecond;
   }
 }
