@@ -24,6 +24,7 @@ final class BenchOptions {
     FAILOVER,
     ROLL,
     OVERLOAD,
+    SNAPSHOTS,
     SCALING,
     YCSB,
     LARGE
@@ -34,7 +35,7 @@ final class BenchOptions {
       split = ",",
       paramLabel = "PART",
       description =
-          "The parts to run: ${COMPLETION-CANDIDATES}. Default: all but OVERLOAD, SCALING, YCSB and LARGE. SCALING and LARGE each run only alone. With --against: THROUGHPUT, WARMUP and LOCKS. In other comparisons: THROUGHPUT.")
+          "The parts to run: ${COMPLETION-CANDIDATES}. Default: all but OVERLOAD, SNAPSHOTS, SCALING, YCSB and LARGE. SCALING and LARGE each run only alone. With --against: THROUGHPUT, WARMUP and LOCKS. In other comparisons: THROUGHPUT.")
   private @Nullable List<Part> only;
 
   @Option(
@@ -118,7 +119,7 @@ final class BenchOptions {
   @Option(
       names = "--prime",
       description =
-          "Warm-up before the first measurement: at most so many seconds of load on each store. It ends earlier when the JVMs have compiled nearly everything. Default: 180, or 24 without THROUGHPUT, WARMUP, SCALING and YCSB.")
+          "Warm-up before the first measurement: at most so many seconds of load on each store. It ends earlier when the JVMs have compiled nearly everything. Default: 180, or 24 without THROUGHPUT, WARMUP, SNAPSHOTS, SCALING and YCSB.")
   private @Nullable Double prime;
 
   @Option(
@@ -197,7 +198,7 @@ final class BenchOptions {
 
   Duration prime() {
     double usual =
-        runs(Part.THROUGHPUT, Part.WARMUP, Part.SCALING, Part.YCSB)
+        runs(Part.THROUGHPUT, Part.WARMUP, Part.SNAPSHOTS, Part.SCALING, Part.YCSB)
             ? PRIME_SECONDS
             : SHORT_PRIME_SECONDS;
     return duration(prime == null ? usual : prime);

@@ -43,6 +43,9 @@ record Comparison(
       }
     }
     for (Cluster cluster : subjects.clusters()) {
+      if (options.runs(Part.SNAPSHOTS) && cluster instanceof RingholdCluster ringhold) {
+        print.accept(SnapshotCost.of(ringhold, options));
+      }
       stress(cluster);
     }
   }
@@ -57,7 +60,7 @@ record Comparison(
     if (options.runs(Part.THROUGHPUT, Part.WARMUP)) {
       cells.addAll(Cell.all(options.workloads(), Rounds.PRIMING_AT_ONCE, options.goClients));
     }
-    if (options.runs(Part.LOCKS, Part.FAILOVER, Part.ROLL, Part.OVERLOAD)) {
+    if (options.runs(Part.LOCKS, Part.FAILOVER, Part.ROLL, Part.OVERLOAD, Part.SNAPSHOTS)) {
       cells.addAll(Cell.ofJava(List.of(Workload.PUT), Rounds.PRIMING_AT_ONCE));
     }
     return List.copyOf(cells);

@@ -27,6 +27,8 @@ import picocli.CommandLine.Mixin;
       "",
       "Transactions across shards, beside etcd:",
       "  bench --only throughput --workloads transfer --outstanding 64 --shards 3",
+      "What the snapshots of counts cost the writers:",
+      "  bench --only snapshots --shards 4 --rounds 10",
       "Many small Go clients, one Go client and one Java client:",
       "  bench --go-clients 64,1,0 --outstanding 64,1",
       "Capacity of 3, 6 and 9 nodes, with a short warm-up:",

@@ -87,7 +87,8 @@ final class Subjects implements AutoCloseable {
   }
 
   private Optional<EtcdProgram> findEtcd() throws IOException, InterruptedException {
-    if (options.withoutEtcd || options.parts().equals(List.of(Part.OVERLOAD))) {
+    if (options.withoutEtcd
+        || List.of(Part.OVERLOAD, Part.SNAPSHOTS).containsAll(options.parts())) {
       return Optional.empty();
     }
     Optional<EtcdProgram> found = EtcdProgram.find(options.home);
