@@ -92,6 +92,7 @@ public enum Defect {
       "new Txn(checks, reads, writes)",
       "new Txn(writes.isEmpty() ? checks : List.of(), reads, writes)"),
   UNPINNED_SNAPSHOT("request/PagedScan.java", "return token == null", "return true"),
+  NO_DEFAULT_SNAPSHOT("request/Requests.java", "return isLinearizable &&", "return false &&"),
   NO_LIMIT_BEFORE_LOGIN(
       "edge/connections/PreLoginThrottle.java", "unpaidBytes > bytesAtOnce", "false"),
   UNAUTHORIZED_SCANS(

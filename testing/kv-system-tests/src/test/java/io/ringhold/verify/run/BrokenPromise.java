@@ -174,6 +174,15 @@ record BrokenPromise(
             Set.of(),
             15,
             "totals",
-            "snapshot"));
+            "snapshot"),
+        new BrokenPromise(
+            15,
+            "a count takes no snapshot",
+            Defect.NO_DEFAULT_SNAPSHOT,
+            2,
+            Set.of(),
+            15,
+            "totals",
+            "count"));
   }
 }

@@ -40,6 +40,8 @@ public record TxnFindings(
     figures.put("unknown", count(txns, step -> step.outcome() == Outcome.UNKNOWN));
     figures.put("audits", count(history, Kind.AUDIT, Outcome.OK));
     figures.put("snapshots", count(history, Kind.SNAPSHOT, Outcome.OK));
+    figures.put("sums", count(history, Kind.SUM, Outcome.OK));
+    figures.put("counts", count(history, Kind.COUNT, Outcome.OK));
     figures.put("restores", count(history, Kind.RESTORE, Outcome.OK));
     figures.put("moments_in_gaps", count(history, Kind.RESTORE, Outcome.FAILED));
     List<String> lacking = new ArrayList<>();
@@ -49,6 +51,12 @@ public record TxnFindings(
     if (count(history, Kind.SNAPSHOT, Outcome.OK) == 0) {
       lacking.add("snapshots");
     }
+    for (Kind kind : List.of(Kind.SUM, Kind.COUNT)) {
+      // They are not tried on a cluster whose feature level does not promise one state for them.
+      if (count(history, kind, Outcome.OK) == 0 && count(history, kind, Outcome.FAILED) > 0) {
+        lacking.add(TxnRecord.word(kind) + "s");
+      }
+    }
     return new TxnFindings(violations, figures, lacking);
   }
 
@@ -57,6 +65,17 @@ public record TxnFindings(
       violations.add(
           violation(
               "retries", "a transaction", "%s has two answers: %s".formatted(line, step.note())));
+    }
+    if ((step.kind() == Kind.SUM || step.kind() == Kind.COUNT) && step.isAcknowledged()) {
+      long expected = step.kind() == Kind.SUM ? TxnBankWorkload.TOTAL : TxnBankWorkload.COINS;
+      List<Long> found = step.reads().values().stream().flatMap(List::stream).toList();
+      if (!found.equals(List.of(expected))) {
+        violations.add(
+            violation(
+                "totals",
+                TxnRecord.word(step.kind()),
+                "%s found %s, not %d".formatted(line, found, expected)));
+      }
     }
     if (step.kind().readsAllAccounts() && step.isAcknowledged()) {
       long total = step.reads().values().stream().flatMap(List::stream).mapToLong(n -> n).sum();

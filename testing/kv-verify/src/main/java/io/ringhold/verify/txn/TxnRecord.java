@@ -30,6 +30,10 @@ record TxnRecord(
     /// A transaction that reads all bank accounts, so that their total can be checked.
     AUDIT,
     SNAPSHOT,
+    /// A plain SQL sum of all accounts. Its one read is the result.
+    SUM,
+    /// A plain count of the bank's coins. Its one read is the result.
+    COUNT,
     RESTORE,
     FINAL_BANK,
     LISTS,
@@ -42,7 +46,7 @@ record TxnRecord(
     }
 
     boolean readsAllAccounts() {
-      return !isOfLists() && this != TRANSFER;
+      return this == AUDIT || this == SNAPSHOT || this == RESTORE || this == FINAL_BANK;
     }
   }
 

@@ -19,6 +19,8 @@ final class TxnRecordBuilder {
   // What is sent.
   final Map<String, Long> checks = new LinkedHashMap<>();
   final List<String> asks = new ArrayList<>();
+
+  /// An empty list deletes its key.
   final Map<String, List<Long>> puts = new LinkedHashMap<>();
 
   // What is recorded: see TxnRecord.
@@ -45,7 +47,11 @@ final class TxnRecordBuilder {
       txn = txn.get(keyspace, key.getBytes(UTF_8));
     }
     for (var put : puts.entrySet()) {
-      txn = txn.put(keyspace, put.getKey().getBytes(UTF_8), TxnRecord.value(put.getValue()));
+      byte[] key = put.getKey().getBytes(UTF_8);
+      txn =
+          put.getValue().isEmpty()
+              ? txn.delete(keyspace, key)
+              : txn.put(keyspace, key, TxnRecord.value(put.getValue()));
     }
     return txn;
   }
@@ -60,12 +66,13 @@ final class TxnRecordBuilder {
       request.addReads(
           TxnRequest.Read.newBuilder().setKeyspace(keyspace).setKey(copyFromUtf8(key)));
     }
-    puts.forEach((key, numbers) ->
-        request.addWrites(
-            TxnRequest.Write.newBuilder()
-                .setKeyspace(keyspace)
-                .setKey(copyFromUtf8(key))
-                .setPut(ByteString.copyFrom(TxnRecord.value(numbers)))));
+    puts.forEach((key, numbers) -> {
+      var write = TxnRequest.Write.newBuilder().setKeyspace(keyspace).setKey(copyFromUtf8(key));
+      request.addWrites(
+          numbers.isEmpty()
+              ? write.setDelete(true)
+              : write.setPut(ByteString.copyFrom(TxnRecord.value(numbers))));
+    });
     return request;
   }
 }

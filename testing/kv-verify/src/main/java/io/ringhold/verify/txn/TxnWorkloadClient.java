@@ -22,6 +22,7 @@ import io.ringhold.verify.txn.TxnRecord.Outcome;
 import io.ringhold.verify.workload.RandomNodeClient;
 import io.ringhold.verify.workload.WorkloadProtos;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
@@ -107,6 +108,26 @@ final class TxnWorkloadClient {
         draft.reads.put(new String(entry.key(), UTF_8), TxnRecord.numbers(entry.value()));
       }
     }
+  }
+
+  long count(String prefix) {
+    return kv.count(keyspace, ScanRange.prefix(prefix.getBytes(UTF_8)));
+  }
+
+  /// Returns the sum of the values below a prefix, or nothing if SQL has no integer for it.
+  List<Long> sum(String prefix) {
+    List<Long> sum = new ArrayList<>();
+    var _ =
+        kv.execute(
+            "SELECT SUM(JSON(value)) FROM \"%s\" WHERE key LIKE ?".formatted(keyspace),
+            List.of(prefix + "%"),
+            page -> {
+              if (!page.rows().isEmpty()
+                  && page.rows().getFirst().getFirst() instanceof Long total) {
+                sum.add(total);
+              }
+            });
+    return sum;
   }
 
   /// Scans a prefix at one snapshot into the draft's reads. It asks a random node for each page,

@@ -40,6 +40,9 @@ import org.jspecify.annotations.Nullable;
 public final class TxnWorkloadRunner implements AutoCloseable {
   private static final int FEATURE_LEVEL = 11;
 
+  /// From this feature level on, every node takes a snapshot for a plain sum or count.
+  private static final int SUMS_FEATURE_LEVEL = 13;
+
   /// The most clients that run bank transfers. More would only conflict over the few accounts.
   private static final int BANK_CLIENTS_MAX = 8;
 
@@ -105,6 +108,13 @@ public final class TxnWorkloadRunner implements AutoCloseable {
           }
           opened.countDown();
           startClients(count);
+          while (!hasLevel(SUMS_FEATURE_LEVEL)) {
+            if (isStoppedWithin(SNAPSHOT_PAUSE)) {
+              return false;
+            }
+          }
+          startClient(TxnBankWorkload::sum, AUDIT_PAUSE);
+          startClient(TxnBankWorkload::count, AUDIT_PAUSE);
           return true;
         }));
   }
@@ -117,6 +127,14 @@ public final class TxnWorkloadRunner implements AutoCloseable {
       backups.start();
     } else {
       voidReasons.add("no backup was made, since the bank could not be opened");
+    }
+  }
+
+  private boolean hasLevel(int level) {
+    try {
+      return kv.admin().cluster().known().featureLevel() >= level;
+    } catch (KvException _) {
+      return false;
     }
   }
 

@@ -164,6 +164,27 @@ class TxnFindingsTest {
   }
 
   @Test
+  void aPlainSumOrCountMustBeExact() {
+    List<TxnRecord> history =
+        List.of(
+            result(Kind.SUM, Outcome.OK, TxnBankWorkload.TOTAL),
+            result(Kind.SUM, Outcome.OK, TxnBankWorkload.TOTAL - 1),
+            result(Kind.COUNT, Outcome.OK, TxnBankWorkload.COINS),
+            result(Kind.COUNT, Outcome.FAILED, 0),
+            result(Kind.COUNT, Outcome.OK, TxnBankWorkload.COINS + 1));
+
+    assertThat(TxnFindings.of(history, 1).violations())
+        .satisfiesExactly(
+            sum -> assertThat(sum.message()).contains("line 2 found [31999], not 32000"),
+            count -> assertThat(count.message()).contains("line 5 found [17], not 16"));
+    assertThat(TxnFindings.of(history.subList(3, 4), 1).lacking()).contains("counts");
+  }
+
+  private static TxnRecord result(Kind kind, Outcome outcome, long number) {
+    return new TxnRecord(kind, 0, 1, outcome, "", Map.of("all", List.of(number)), Map.of(), 0);
+  }
+
+  @Test
   void whatNeverSucceededIsNamed() {
     assertThat(TxnFindings.of(List.of(), 2).lacking())
         .containsExactly("transactions across shards", "snapshots");
