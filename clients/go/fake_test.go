@@ -222,10 +222,36 @@ func (f *fake) GetMany(_ context.Context, r *api.GetManyRequest) (*api.GetManyRe
 	return &api.GetManyResponse{Answers: []*api.GetResponse{{Entry: f.entries[string(r.Keys[0])]}}}, nil
 }
 
-// Count only ends a snapshot.
+// Count counts one key in each step.
 func (f *fake) Count(_ context.Context, r *api.CountRequest) (*api.RangeStep, error) {
-	delete(f.snapshots, r.GetSnapshot())
-	return &api.RangeStep{}, nil
+	entries, step := f.entries, &api.RangeStep{Snapshot: r.GetSnapshot()}
+	if !r.NoSnapshot {
+		step.Snapshot = f.snapshotFor(step.Snapshot)
+		if entries = f.snapshots[step.Snapshot]; entries == nil {
+			return nil, no(SnapshotEnded)
+		}
+	}
+	for _, key := range slices.Sorted(maps.Keys(entries)) {
+		if key < string(r.Start) || len(r.End) > 0 && key >= string(r.End) {
+			continue
+		}
+		if step.Keys == 1 {
+			step.Resume = []byte(key)
+			return step, nil
+		}
+		step.Keys++
+	}
+	delete(f.snapshots, step.Snapshot)
+	return step, nil
+}
+
+// snapshotFor returns the snapshot that a request names, or takes a new one.
+func (f *fake) snapshotFor(named string) string {
+	if named == "" {
+		named = strconv.Itoa(len(f.history))
+		f.snapshots[named] = maps.Clone(f.entries)
+	}
+	return named
 }
 
 func (f *fake) Put(_ context.Context, r *api.PutRequest) (*api.PutResponse, error) {
@@ -283,7 +309,7 @@ func (*fake) Sql(_ context.Context, r *api.SqlRequest) (*api.SqlResponse, error)
 	if r.Cursor != "" {
 		return &api.SqlResponse{}, nil
 	}
-	return &api.SqlResponse{Rows: []*api.SqlResponse_Row{{Values: r.Parameters}}, Changed: 1, Cursor: "more"}, nil
+	return &api.SqlResponse{Rows: []*api.SqlResponse_Row{{Values: r.Parameters}}, Changed: 1, Cursor: "more", Snapshot: r.GetSnapshot()}, nil
 }
 
 const lockTTL = 4 * time.Second
@@ -316,10 +342,7 @@ func (f *fake) sendPage(r *api.ScanRequest, out grpc.ServerStreamingServer[api.S
 	defer f.mutex.Unlock()
 	entries, snapshot := f.entries, ""
 	if r.Snapshot != nil && !f.ignoresSnapshots {
-		if snapshot = *r.Snapshot; snapshot == "" {
-			snapshot = strconv.Itoa(len(f.history))
-			f.snapshots[snapshot] = maps.Clone(f.entries)
-		}
+		snapshot = f.snapshotFor(*r.Snapshot)
 		if entries = f.snapshots[snapshot]; entries == nil {
 			return no(SnapshotEnded)
 		}

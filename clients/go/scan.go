@@ -2,6 +2,7 @@ package ringhold
 
 import (
 	"context"
+	"errors"
 	"iter"
 
 	"google.golang.org/grpc"
@@ -51,22 +52,47 @@ func (s Store[V]) Keys(ctx context.Context) iter.Seq2[string, error] {
 	return flatten(s.pages(ctx, Range{}, onlyKeys, 0), func(entry *api.Entry) (string, error) { return s.keys.relative(entry.Key), nil })
 }
 
-// Count returns how many keys Scan would find. The nodes visit each of them.
+// Count returns how many keys the store has. The nodes visit each of them, in one snapshot of the
+// cluster: see [WithSnapshot]. If that snapshot ends, the count begins again.
 func (s Store[V]) Count(ctx context.Context) (count int, err error) {
 	if ctx, err = s.keys.client.begin(ctx); err != nil {
 		return 0, err
 	}
+	const runsMax = 3
+	for range runsMax {
+		if count, err = s.countOnce(ctx); !errors.Is(err, SnapshotEnded) {
+			break
+		}
+	}
+	return count, err
+}
+
+func (s Store[V]) countOnce(ctx context.Context) (count int, err error) {
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	snapshot := openSnapshot{client: s.keys.client}
+	if err := snapshot.endWith(ctx); err != nil {
+		return 0, err
+	}
 	request := &api.CountRequest{Keyspace: s.keys.name}
 	request.Start, request.End = s.keys.bounds()
+	if choice := snapshotChoice(ctx); choice != nil && *choice {
+		request.Snapshot = new("")
+	} else {
+		request.NoSnapshot = choice != nil
+	}
 	for {
 		step, err := call(ctx, s.keys.client, policy{patience: longPatience}, api.KvClient.Count, request)
 		if err != nil {
 			return 0, err
 		}
+		snapshot.noteRange(s.keys.name, step.Snapshot, request.Start, step.Resume == nil)
 		if count += int(step.Keys); step.Resume == nil {
 			return count, nil
 		}
-		request.Start = step.Resume
+		if request.Start = step.Resume; step.Snapshot != "" {
+			request.Snapshot = &step.Snapshot
+		}
 	}
 }
 
@@ -84,7 +110,7 @@ func (s Store[V]) pages(ctx context.Context, keys Range, wanted content, limit i
 		if _, request.End = s.keys.bounds(); keys.To != "" {
 			request.End = s.keys.absolute(keys.To)
 		}
-		snapshot := openSnapshot{keys: s.keys}
+		snapshot := openSnapshot{client: s.keys.client}
 		if wanted == ofSnapshot {
 			if err := snapshot.endWith(ctx); err != nil {
 				yield(nil, err)
@@ -102,7 +128,7 @@ func (s Store[V]) pages(ctx context.Context, keys Range, wanted content, limit i
 				if request.Snapshot = &page.Snapshot; page.Snapshot == "" {
 					page, err = nil, refusal("SNAPSHOT_UNSUPPORTED", "the node is too old for snapshots; upgrade all nodes, or use Scan")
 				} else {
-					snapshot.note(page)
+					snapshot.noteRange(s.keys.name, page.Snapshot, request.Start, page.Resume == nil)
 				}
 			}
 			if !yield(page.GetEntries(), err) || page.GetResume() == nil {

@@ -24,7 +24,8 @@ type Result struct {
 var onlyReads = regexp.MustCompile(`(?i)^\s*(select|explain)\b`)
 
 // SQL runs a statement to its end, with one parameter for each ?. A parameter is a number, or of a
-// type that a [Result] can hold. A statement that may have written is not retried.
+// type that a [Result] can hold. A statement that may have written is not retried. A SELECT
+// that aggregates, groups or sorts reads one snapshot: see [WithSnapshot].
 func (c *Client) SQL(ctx context.Context, statement string, parameters ...any) (all Result, err error) {
 	for page, err := range c.SQLPages(ctx, statement, parameters...) {
 		if err != nil {
@@ -48,6 +49,14 @@ func (c *Client) SQLPages(ctx context.Context, statement string, parameters ...a
 			yield(Result{}, err)
 			return
 		}
+		request.Snapshot = snapshotChoice(ctx)
+		ctx, cancel := context.WithCancel(ctx)
+		defer cancel()
+		snapshot := openSnapshot{client: c}
+		if err := snapshot.endWith(ctx); err != nil {
+			yield(Result{}, err)
+			return
+		}
 		p := policy{effect: writesEachTime, patience: longPatience}
 		if onlyReads.MatchString(statement) {
 			p.effect = reads
@@ -58,6 +67,7 @@ func (c *Client) SQLPages(ctx context.Context, statement string, parameters ...a
 				yield(Result{}, halfway(changed, err))
 				return
 			}
+			snapshot.noteStatement(request, response)
 			if !yield(resultOf(response), nil) || response.Cursor == "" {
 				return
 			}

@@ -1,10 +1,15 @@
-"""A scan of one state of the cluster, which goes on in that state when its stream breaks."""
+"""Scans and counts of one state of the cluster, which go on in that state when a connection breaks."""
+
+from copy import copy
+from functools import partial
 
 from ._calls import Calls
 from ._errors import Error, Refused
 from ._holdings import RELEASE_SECONDS, Holding
 from ._nodes import Answers
 from .v1 import kv_pb2 as wire
+
+COUNT_RUNS_MAX = 3
 
 
 class Snapshot:
@@ -24,7 +29,7 @@ class Snapshot:
         if not page.snapshot:
             raise Refused("SNAPSHOT_UNSUPPORTED", "the node is too old for snapshots; upgrade all nodes, or scan")
         self._request.snapshot = page.snapshot
-        self._holding = self._holding or Holding(self._calls, self._end)
+        self._holding = self._holding or Holding(self._calls, partial(end, self._request, self._first_key))
         self.has_more = page.HasField("resume")
         if not self.has_more:
             self._holding.forget()
@@ -52,12 +57,43 @@ class Snapshot:
             self._answers.close()
             self._answers = None
 
-    async def _end(self, calls: Calls) -> bool:
-        """A node ends a snapshot when any range of it was read to the end, so we count a range of one key."""
-        request = wire.CountRequest(keyspace=self._request.keyspace, snapshot=self._request.snapshot)
-        request.start, request.end = self._first_key, self._first_key + b"\0"
+
+async def count(calls: Calls, first: wire.CountRequest) -> int:
+    """If the snapshot of the count ends, it begins again with a new one."""
+    for _ in range(COUNT_RUNS_MAX - 1):
         try:
-            await calls.read("Count", request, wire.RangeStep)
-        except Error:
-            return False
-        return True
+            return await count_once(calls, copy(first))
+        except Error as error:
+            if error.reason != "SNAPSHOT_ENDED":
+                raise
+    return await count_once(calls, first)
+
+
+async def count_once(calls: Calls, request: wire.CountRequest) -> int:
+    keys = 0
+    holding: Holding | None = None
+    try:
+        while True:
+            step = await calls.read("Count", request, wire.RangeStep)
+            keys += step.keys
+            if not step.HasField("resume"):
+                if holding:
+                    holding.forget()
+                return keys
+            if step.snapshot:
+                request.snapshot = step.snapshot
+                holding = holding or Holding(calls, partial(end, request, request.start))
+            request.start = step.resume
+    finally:
+        if holding:
+            await holding.release(min(RELEASE_SECONDS, calls.timeout))
+
+
+async def end(reader: wire.ScanRequest | wire.CountRequest, key: bytes, calls: Calls) -> bool:
+    """A node ends a snapshot when any range of it was read to the end, so we count a range of one key."""
+    request = wire.CountRequest(keyspace=reader.keyspace, snapshot=reader.snapshot, start=key, end=key + b"\0")
+    try:
+        await calls.read("Count", request, wire.RangeStep)
+    except Error:
+        return False
+    return True

@@ -31,13 +31,13 @@ class SqlResult:
     notices: list[str]
 
 
-async def run(calls: Calls, statement: str, parameters: Sequence[Parameter]) -> SqlResult:
+async def run(calls: Calls, statement: str, parameters: Sequence[Parameter], snapshot: bool | None) -> SqlResult:
     text("the statement", statement)
     # Other database drivers take their parameters in one list, so this is a likely mistake.
     is_one_list = len(parameters) == 1 and isinstance(parameters[0], list)
     if is_one_list and not takes_one_array(statement):
         raise TypeError(f"nothing was sent: {UNPACK}")
-    request = wire.SqlRequest(statement=statement, parameters=[encode(parameter) for parameter in parameters])
+    request = wire.SqlRequest(statement=statement, parameters=map(encode, parameters), snapshot=snapshot)
     calls = replace(calls, attempt_timeout=calls.timeout * 3 / 4)  # a node works on one call for about 2 s
     calls = calls.together()
     send = calls.read if ONLY_READS.match(statement) else calls.write_without_identity

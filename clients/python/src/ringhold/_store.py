@@ -13,7 +13,7 @@ from ._errors import ConditionFailed, Error, Refused, halfway
 from ._lock import Lock, acquire
 from ._mirror import Mirror
 from ._reads import entries_wanted, existing, for_one_call, pages
-from ._snapshot import Snapshot
+from ._snapshot import Snapshot, count
 from ._values import Delete, Duration, Edit, Entry, Fence, Put, seconds, ttl_ms
 from ._view import View, condition, fenced
 from ._watch import Watch
@@ -204,17 +204,14 @@ class Store[V]:
             for entry in page:
                 yield self._view.name(entry.key)
 
-    async def count(self, prefix: str = "") -> int:
-        """The number of keys. The nodes scan them for it."""
+    async def count(self, prefix: str = "", *, snapshot: bool = True) -> int:
+        """The number of keys. The nodes scan them for it, in one snapshot of the cluster.
+
+        With `snapshot=False` it pauses no writes, but may see half a transaction.
+        """
         start, end = self._view.range(prefix)
-        request, keys = wire.CountRequest(keyspace=self._view.keyspace, start=start, end=end), 0
-        calls = self._calls.together()
-        while True:
-            step = await calls.read("Count", request, wire.RangeStep)
-            keys += step.keys
-            if not step.HasField("resume"):
-                return keys
-            request.start = step.resume
+        request = wire.CountRequest(keyspace=self._view.keyspace, start=start, end=end, no_snapshot=not snapshot)
+        return await count(self._calls.together(), request)
 
     @asynccontextmanager
     async def watch(self, prefix: str = "", *, key: str | None = None, position: str = "") -> AsyncIterator[Watch[V]]:

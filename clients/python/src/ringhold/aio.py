@@ -69,9 +69,12 @@ class Client:
         """
         return await transact(self._calls, work)
 
-    async def sql(self, statement: str, *parameters: _sql.Parameter) -> _sql.SqlResult:
-        """Runs a statement to its end, with one parameter for each `?`. One that may have written is not retried."""
-        return await _sql.run(self._calls, statement, parameters)
+    async def sql(self, statement: str, *parameters: _sql.Parameter, snapshot: bool | None = None) -> _sql.SqlResult:
+        """Runs a statement to its end, with one parameter for each `?`. One that may have written is not retried.
+
+        A SELECT that aggregates, groups or sorts reads one snapshot of the cluster. `snapshot` overrides that.
+        """
+        return await _sql.run(self._calls, statement, parameters, snapshot)
 
     async def close(self) -> None:
         """Releases the client's locks and snapshots, and ends its watches and mirrors.

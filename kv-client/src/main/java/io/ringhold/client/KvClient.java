@@ -285,7 +285,8 @@ public final class KvClient implements AutoCloseable {
     return operation.many(keyspace).deleteAll(operation.scanKeys(keyspace, range), progress);
   }
 
-  /// How many keys a scan of the range would find. The nodes visit each of them.
+  /// How many keys the range has. The nodes visit each of them, in one snapshot if the keyspace is
+  /// STRONG. If that snapshot ends, the count begins again.
   public long count(String keyspace, ScanRange range) {
     return count(keyspace, range, counted -> {});
   }
@@ -295,10 +296,15 @@ public final class KvClient implements AutoCloseable {
     return count(keyspace, CountRequest.newBuilder(), range, progress);
   }
 
-  /// Counts a range's keys in one snapshot of the cluster. It fails like [#scanSnapshot].
+  /// Like [#count(String, ScanRange, LongConsumer)], but it fails where there are no snapshots.
   public long countSnapshot(String keyspace, ScanRange range, LongConsumer progress) {
     return count(
         keyspace, CountRequest.newBuilder().setSnapshot(Scan.NEW_SNAPSHOT), range, progress);
+  }
+
+  /// Counts the keys that a plain scan finds. It pauses no writes, but may see half a transaction.
+  public long countWithoutSnapshot(String keyspace, ScanRange range, LongConsumer progress) {
+    return count(keyspace, CountRequest.newBuilder().setNoSnapshot(true), range, progress);
   }
 
   private long count(
@@ -307,9 +313,7 @@ public final class KvClient implements AutoCloseable {
     // A step waits for the slowest shard, and so may take longer than other attempts.
     var anyNode =
         new AnyNodeCaller(operation, options.deadline(), options.deadline().dividedBy(2), true);
-    try (var snapshot = new HeldSnapshot(operation)) {
-      return many(keyspace).count(anyNode, snapshot, request, range, progress);
-    }
+    return many(keyspace).count(operation, anyNode, request, range, progress);
   }
 
   private MultiKeyOperations many(String keyspace) {
@@ -421,25 +425,36 @@ public final class KvClient implements AutoCloseable {
   }
 
   /// Runs an SQL statement to its end. If it fails after it has changed rows, the failure is
-  /// [KvException.Kind#INDETERMINATE].
+  /// [KvException.Kind#INDETERMINATE]. A SELECT that aggregates, groups or sorts a STRONG keyspace
+  /// reads one snapshot.
   ///
   /// @param parameters one for each `?`: null, a String, Number, Boolean, byte[] or
   ///   [SqlResult.Json]
   /// @param pages receives each page of the result as it arrives, with numbers as from [#sqlExact]
   public SqlSummary execute(String statement, List<?> parameters, Consumer<SqlResult> pages) {
-    return new SqlPager(inOneCluster()::sqlResponse).of(statement, parameters, pages);
+    return withSqlPager(pager -> pager.of(statement, parameters, pages));
   }
 
-  /// Like [#execute], for a SELECT that reads one snapshot. It fails like [#scanSnapshot].
+  /// Like [#execute], but never in a snapshot. It pauses no writes, but may see half a transaction.
+  public SqlSummary executeWithoutSnapshot(
+      String statement, List<?> parameters, Consumer<SqlResult> pages) {
+    return withSqlPager(pager -> pager.withoutSnapshot(statement, parameters, pages));
+  }
+
+  /// Like [#execute], for any SELECT that is to read one snapshot. It fails like [#scanSnapshot].
   ///
   /// @throws IllegalArgumentException for any other statement
   public SqlSummary executeSnapshot(
       String statement, List<?> parameters, Consumer<SqlResult> pages) {
+    return withSqlPager(pager -> pager.inSnapshot(statement, parameters, pages));
+  }
+
+  private SqlSummary withSqlPager(Function<SqlPager, SqlSummary> statement) {
     KvClient operation = inOneCluster();
     KvClient releasing = operation.withDeadline(HeldSnapshot.RELEASE_TIMEOUT);
     try (var snapshot = new SqlSnapshot(binding.shared().resources(), releasing::sqlResponse)) {
-      return new SqlPager(request -> snapshot.received(request, operation.sqlResponse(request)))
-          .inSnapshot(statement, parameters, pages);
+      return statement.apply(
+          new SqlPager(request -> snapshot.received(request, operation.sqlResponse(request))));
     }
   }
 

@@ -19,6 +19,8 @@ record MultiKeyOperations(ShardCaller calls, ProtoMapper.Guard guard, String key
   /// An RPC takes no more keys once they total this many bytes, to stay within the 1 MiB of nginx.
   private static final int BYTES_PER_CALL = 1_000_000;
 
+  private static final int COUNT_RUNS_MAX = 3;
+
   List<Read> get(List<byte[]> keys, ReadLevel level) {
     List<Read> reads = new ArrayList<>();
     while (reads.size() < keys.size()) {
@@ -94,27 +96,44 @@ record MultiKeyOperations(ShardCaller calls, ProtoMapper.Guard guard, String key
             failure);
   }
 
+  /// Counts a range. If its snapshot ends on the way, it begins again with a new one.
   long count(
+      ClusterBinding binding,
+      AnyNodeCaller anyNode,
+      CountRequest.Builder first,
+      ScanRange range,
+      LongConsumer progress) {
+    first
+        .setKeyspace(keyspace)
+        .setStart(ProtoMapper.bytes(range.from()))
+        .setEnd(ProtoMapper.bytes(range.to()));
+    for (int runs = 1; ; runs++) {
+      try (var snapshot = new HeldSnapshot(binding)) {
+        return countOnce(anyNode, snapshot, first.clone(), range, progress);
+      } catch (KvException e) {
+        if (!e.reason().equals("SNAPSHOT_ENDED") || runs == COUNT_RUNS_MAX) {
+          throw e;
+        }
+      }
+    }
+  }
+
+  private long countOnce(
       AnyNodeCaller anyNode,
       HeldSnapshot snapshot,
       CountRequest.Builder request,
       ScanRange range,
       LongConsumer progress) {
-    request
-        .setKeyspace(keyspace)
-        .setStart(ProtoMapper.bytes(range.from()))
-        .setEnd(ProtoMapper.bytes(range.to()));
     long limit = range.limit() == 0 ? Long.MAX_VALUE : range.limit();
     long keys = 0;
     RangeStep step;
     do {
       step = anyNode.read(KvGrpc.getCountMethod(), request.build());
-      if (request.hasSnapshot()) {
-        if (step.getSnapshot().isEmpty()) {
-          throw Scan.snapshotUnsupported();
-        }
+      if (!step.getSnapshot().isEmpty()) {
         request.setSnapshot(step.getSnapshot());
         snapshot.received(step.getSnapshot(), keyspace, request.getStart(), !step.hasResume());
+      } else if (request.hasSnapshot()) {
+        throw Scan.snapshotUnsupported();
       }
       keys = Math.min(limit, keys + step.getKeys());
       progress.accept(keys);

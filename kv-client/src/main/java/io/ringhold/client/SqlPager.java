@@ -36,6 +36,11 @@ record SqlPager(Function<SqlRequest, SqlResponse> node) {
     return new SqlSummary(page.getColumnsList(), read, changed, page.getNoticesList());
   }
 
+  SqlSummary withoutSnapshot(String statement, List<?> parameters, Consumer<SqlResult> pages) {
+    return new SqlPager(request -> node.apply(request.toBuilder().setSnapshot(false).build()))
+        .of(statement, parameters, pages);
+  }
+
   SqlSummary inSnapshot(String statement, List<?> parameters, Consumer<SqlResult> pages) {
     // An older node would carry a write out before its answer shows that it knows no snapshots.
     if (!SELECT.matcher(statement).lookingAt()) {

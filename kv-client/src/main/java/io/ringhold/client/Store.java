@@ -180,7 +180,7 @@ public final class Store<V> {
         entry -> encoding.shortKey(entry.key()));
   }
 
-  /// How many keys this store has. The nodes visit each of them.
+  /// How many keys this store has. The nodes visit each of them, in one snapshot of the cluster.
   public long count() {
     return count("");
   }
@@ -188,6 +188,11 @@ public final class Store<V> {
   /// How many keys begin with `prefix`.
   public long count(String prefix) {
     return call("count", kv -> kv.count(keyspace, encoding.range(prefix)));
+  }
+
+  /// Like [#count(String)]. It pauses no writes, but may see half a transaction.
+  public long countWithoutSnapshot(String prefix) {
+    return call("count", kv -> kv.countWithoutSnapshot(keyspace, encoding.range(prefix), _ -> {}));
   }
 
   /// Deletes the keys that begin with `prefix`, and tells how many. It is not atomic.

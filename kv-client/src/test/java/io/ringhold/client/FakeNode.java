@@ -334,12 +334,15 @@ final class FakeNode extends KvGrpc.KvImplBase {
   /// Counts one page of a scan.
   @Override
   public void count(CountRequest request, StreamObserver<RangeStep> observer) {
+    if (refusesEnded(request.getSnapshot(), observer)) {
+      return;
+    }
     var scan =
         ScanRequest.newBuilder()
             .setStart(request.getStart())
             .setEnd(request.getEnd())
             .setLimit(PAGE);
-    if (request.hasSnapshot()) {
+    if (!request.getNoSnapshot()) {
       scan.setSnapshot(request.getSnapshot());
     }
     ScanPage page = pages(scan.build()).getFirst();
@@ -500,8 +503,7 @@ final class FakeNode extends KvGrpc.KvImplBase {
   @Override
   public void scan(ScanRequest request, StreamObserver<ScanPage> observer) {
     cluster.seen.add(new FakeCluster.Seen(name, DIRECT.get(), request, TRACEPARENT.get()));
-    if (!request.getSnapshot().isEmpty() && !cluster.snapshots.containsKey(request.getSnapshot())) {
-      observer.onError(Errors.refused(Status.Code.OUT_OF_RANGE, "SNAPSHOT_ENDED"));
+    if (refusesEnded(request.getSnapshot(), observer)) {
       return;
     }
     var pages = pages(request);
@@ -522,6 +524,14 @@ final class FakeNode extends KvGrpc.KvImplBase {
           pages.forEach(observer::onNext);
           observer.onCompleted();
         });
+  }
+
+  private boolean refusesEnded(String snapshot, StreamObserver<?> observer) {
+    boolean hasEnded = !snapshot.isEmpty() && !cluster.snapshots.containsKey(snapshot);
+    if (hasEnded) {
+      observer.onError(Errors.refused(Status.Code.OUT_OF_RANGE, "SNAPSHOT_ENDED"));
+    }
+    return hasEnded;
   }
 
   private List<ScanPage> pages(ScanRequest request) {

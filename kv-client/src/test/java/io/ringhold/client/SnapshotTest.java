@@ -10,6 +10,8 @@ import io.ringhold.api.v1.ScanRequest;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.LongConsumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -85,6 +87,34 @@ class SnapshotTest {
 
     assertThat(client.countSnapshot("", ScanRange.all(), _ -> cluster.entries.clear()))
         .isEqualTo(10);
+  }
+
+  @Test
+  void aPlainCountStaysInOneSnapshotUnlessItDeclines() {
+    fill(10, 0);
+    assertThat(client.count("", ScanRange.all(), _ -> cluster.entries.clear())).isEqualTo(10);
+    assertThat(cluster.snapshots).isEmpty();
+
+    fill(10, 0);
+    assertThat(client.countWithoutSnapshot("", ScanRange.all(), _ -> cluster.entries.clear()))
+        .isLessThan(10);
+  }
+
+  @Test
+  void aCountBeginsAgainWhenItsSnapshotEnds() {
+    fill(10, 0);
+    var steps = new AtomicInteger();
+    LongConsumer endsTheFirstSnapshot =
+        _ -> {
+          if (steps.incrementAndGet() == 1) {
+            cluster.snapshots.clear();
+            cluster.put("new".getBytes(UTF_8), ByteString.EMPTY);
+          }
+        };
+
+    assertThat(client.count("", ScanRange.all(), endsTheFirstSnapshot)).isEqualTo(11);
+    assertThatThrownBy(() -> client.count("", ScanRange.all(), _ -> cluster.snapshots.clear()))
+        .hasFieldOrPropertyWithValue("reason", "SNAPSHOT_ENDED");
   }
 
   @Test

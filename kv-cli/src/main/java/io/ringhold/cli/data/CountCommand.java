@@ -49,7 +49,7 @@ public final class CountCommand extends ClientCommand {
 
   private long inRange(KvClient client) {
     var work = new RangeOperations(console, connection.json(), client, keyspace.name(), range);
-    return work.count(snapshot.isGiven());
+    return work.count(snapshot);
   }
 
   private long existing(KvClient client) {

@@ -4,6 +4,7 @@ import io.ringhold.cli.display.Interruption;
 import io.ringhold.cli.display.Meter;
 import io.ringhold.cli.display.Progress;
 import io.ringhold.cli.options.RangeOption;
+import io.ringhold.cli.options.SnapshotOption;
 import io.ringhold.cli.records.RecordForm;
 import io.ringhold.client.KvClient;
 import io.ringhold.client.ReadLevel;
@@ -20,13 +21,15 @@ record RangeOperations(
     Console console, boolean json, KvClient client, String keyspace, RangeOption keys) {
   private static final int SHOWN_MAX = 10;
 
-  long count(boolean snapshot) {
+  long count(SnapshotOption snapshot) {
     var counted = new Meter(System::nanoTime);
     try (var _ = progress("count", counted)) {
       return explained(
-          snapshot
+          snapshot.isGiven()
               ? client.countSnapshot(keyspace, keys.range(), counted::reach)
-              : client.count(keyspace, keys.range(), counted::reach));
+              : snapshot.isDeclined()
+                  ? client.countWithoutSnapshot(keyspace, keys.range(), counted::reach)
+                  : client.count(keyspace, keys.range(), counted::reach));
     }
   }
 
@@ -37,7 +40,7 @@ record RangeOperations(
         client.scanKeys(keyspace, keys.range().limit(SHOWN_MAX), ReadLevel.LINEARIZABLE)) {
       scan.forEachRemaining(entry -> first.add(entry.key()));
     }
-    long count = count(/* snapshot= */ false);
+    long count = count(new SnapshotOption());
     if (json) {
       var records = Json.array(first, RecordForm::of);
       console.line(

@@ -113,6 +113,9 @@ public final class SqlCommand extends ClientCommand {
   }
 
   private SqlSummary execute(KvClient client, List<Object> values, Consumer<SqlResult> pages) {
+    if (snapshot.isDeclined()) {
+      return client.executeWithoutSnapshot(statement, values, pages);
+    }
     if (!snapshot.isGiven()) {
       return client.execute(statement, values, pages);
     }
