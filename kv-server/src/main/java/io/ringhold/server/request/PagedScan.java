@@ -138,8 +138,13 @@ public final class PagedScan {
         requests.keyspaces().allows(Feature.SINGLE_SHARD_READS)
             ? StorageKeys.commonHash(pinned)
             : OptionalLong.empty();
+    boolean mayShare = requests.keyspaces().allows(Feature.SHARED_SNAPSHOTS);
     BlockingTask<SnapshotToken> take =
-        () -> requests.strong().snapshots().take(nextKeyspace, hash, caller.dispatchContext());
+        () ->
+            requests
+                .strong()
+                .snapshots()
+                .take(nextKeyspace, hash, mayShare, caller.dispatchContext());
     CompletableFuture<SnapshotToken> taken = take.runHere();
     if (taken.isCompletedExceptionally()) {
       authorizer.log(caller.who(), List.of(access), taken);

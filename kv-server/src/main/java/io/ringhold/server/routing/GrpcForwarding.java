@@ -197,11 +197,16 @@ public final class GrpcForwarding implements Forwarding {
     var request = PinShardRequest.newBuilder().setShard(shard).setPin(pin);
     switch (step) {
       case PinStep.Ready _ -> request.setReady(true);
-      case PinStep.Take(var arc, var holds) ->
-          request.getTakeBuilder().setArcStart(arc.start()).setArcEnd(arc.end()).setHolds(holds);
+      case PinStep.Take(var arc, var holds, var readers) ->
+          request
+              .addAllReaders(readers)
+              .getTakeBuilder()
+              .setArcStart(arc.start())
+              .setArcEnd(arc.end())
+              .setHolds(holds);
       case PinStep.Confirm(var committed) -> request.getConfirmBuilder().addAllCommitted(committed);
       case PinStep.TakeHash(var hash) -> request.setTakeHash(hash);
-      case PinStep.Drop _ -> request.setDrop(true);
+      case PinStep.Drop(var readers) -> request.setDrop(true).addAllReaders(readers);
     }
     return askOrThrow(() ->
             inBatch(node, one -> one.setPin(request), deadline)

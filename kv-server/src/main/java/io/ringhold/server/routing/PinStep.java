@@ -1,6 +1,7 @@
 package io.ringhold.server.routing;
 
 import io.ringhold.ring.Arc;
+import java.util.List;
 import java.util.Set;
 
 /// The steps that pin and release one shard's read view for a snapshot, in order (ADR 37).
@@ -10,7 +11,8 @@ public sealed interface PinStep {
 
   /// @param arc the shard's arc of the hash ring, as the sender knows it
   /// @param holds whether the shard's writes wait for [Confirm]
-  record Take(Arc arc, boolean holds) implements PinStep {}
+  /// @param readers the ids of those who share the pin; empty if it is not shared
+  record Take(Arc arc, boolean holds, List<String> readers) implements PinStep {}
 
   /// @param committed the union of all shards' answers to [Take]
   record Confirm(Set<Long> committed) implements PinStep {}
@@ -18,5 +20,6 @@ public sealed interface PinStep {
   /// Replaces [Take] and [Confirm] in a snapshot of only the keys with one hash (ADR 42).
   record TakeHash(long hash) implements PinStep {}
 
-  record Drop() implements PinStep {}
+  /// Ends the pin, unless it has other readers than these.
+  record Drop(List<String> readers) implements PinStep {}
 }

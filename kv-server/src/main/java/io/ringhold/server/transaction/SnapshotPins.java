@@ -17,6 +17,7 @@ import io.ringhold.storage.Snapshot;
 import io.ringhold.storage.StorageException;
 import java.time.Duration;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -43,7 +44,8 @@ public final class SnapshotPins implements PinDispatcher.Here, AutoCloseable {
 
   private record Name(String pin, int shard) {}
 
-  private record Kept(PinnedShard pinned, Deadline end, boolean isEnding) {}
+  /// @param readers those who share the pin and have not dropped it
+  private record Kept(PinnedShard pinned, Set<String> readers, Deadline end, boolean isEnding) {}
 
   private final String node;
   private final IntFunction<@Nullable Replica> replicas;
@@ -76,15 +78,15 @@ public final class SnapshotPins implements PinDispatcher.Here, AutoCloseable {
         PinnedShard.ready(replica, deadline);
         readied.add(replica);
       }
-      case PinStep.Take(var arc, var holds) -> {
+      case PinStep.Take(var arc, var holds, var readers) -> {
         PinnedShard pinned = take(shard, replica -> PinnedShard.take(replica, arc, holds));
-        keep(name, pinned);
+        keep(name, pinned, readers);
         return pinned.committed();
       }
       case PinStep.Confirm(var committed) -> use(name).confirm(committed, deadline);
       case PinStep.TakeHash(var hash) ->
-          keep(name, take(shard, replica -> PinnedShard.takeHash(replica, hash)));
-      case PinStep.Drop _ -> endSoon(name);
+          keep(name, take(shard, replica -> PinnedShard.takeHash(replica, hash)), List.of());
+      case PinStep.Drop(var readers) -> leave(name, readers);
     }
     return List.of();
   }
@@ -132,32 +134,35 @@ public final class SnapshotPins implements PinDispatcher.Here, AutoCloseable {
     }
   }
 
-  private synchronized void keep(Name name, PinnedShard pinned) {
+  private synchronized void keep(Name name, PinnedShard pinned, List<String> readers) {
     drop(name);
-    kept.put(name, new Kept(pinned, time.after(UNUSED_MAX), false));
+    kept.put(name, new Kept(pinned, new HashSet<>(readers), time.after(UNUSED_MAX), false));
     sweep();
   }
 
   private synchronized PinnedShard use(Name name) {
-    if (!(kept.get(name) instanceof Kept(var pinned, var _, var isEnding))) {
+    if (!(kept.get(name) instanceof Kept(var pinned, var readers, var _, var isEnding))) {
       throw Errors.snapshotEnded(node);
     }
     if (!isEnding) {
-      kept.putLast(name, new Kept(pinned, time.after(UNREAD_MAX), false));
+      kept.putLast(name, new Kept(pinned, readers, time.after(UNREAD_MAX), false));
     }
     return pinned;
   }
 
-  private synchronized void endSoon(Name name) {
-    if (kept.get(name) instanceof Kept(var pinned, var _, var isEnding) && !isEnding) {
-      pinned.release();
-      kept.put(name, new Kept(pinned, time.after(AFTER_ITS_END), true));
+  private synchronized void leave(Name name, List<String> leaving) {
+    if (kept.get(name) instanceof Kept(var pinned, var readers, var _, var isEnding) && !isEnding) {
+      leaving.forEach(readers::remove);
+      if (readers.isEmpty()) {
+        pinned.release();
+        kept.put(name, new Kept(pinned, readers, time.after(AFTER_ITS_END), true));
+      }
     }
   }
 
   private synchronized void drop(Name name) {
-    if (kept.remove(name) instanceof Kept(var pinned, var _, var _)) {
-      pinned.close();
+    if (kept.remove(name) instanceof Kept dropped) {
+      dropped.pinned().close();
     }
   }
 

@@ -18,12 +18,19 @@ import org.jspecify.annotations.Nullable;
 /// client can continue at any node. It grants no access: each page is authorized separately.
 ///
 /// @param pin a random id, so that no client can end another's snapshot
+/// @param reader a random id among those who share the pin, for the same reason; empty if the pin
+///   is not shared
 /// @param sharding the shards when the snapshot was taken. Later splits do not matter
 /// @param nodes the node that holds the pin of each shard
 /// @param nextKeyspace keyspaces with this id or a higher one were created later
 /// @param only null for a snapshot of all keys. Otherwise `sharding` and `nodes` have one part
 public record SnapshotToken(
-    String pin, Sharding sharding, List<String> nodes, long nextKeyspace, @Nullable OneHash only) {
+    String pin,
+    String reader,
+    Sharding sharding,
+    List<String> nodes,
+    long nextKeyspace,
+    @Nullable OneHash only) {
   /// The most shards in a token. The limit is far above any cluster's, and is needed because the
   /// text comes from a client and each shard costs a thread.
   private static final int SHARDS_MAX = 4_096;
@@ -45,7 +52,15 @@ public record SnapshotToken(
   }
 
   public SnapshotToken(String pin, Sharding sharding, List<String> nodes, long nextKeyspace) {
-    this(pin, sharding, nodes, nextKeyspace, null);
+    this(pin, "", sharding, nodes, nextKeyspace, null);
+  }
+
+  SnapshotToken readBy(String sharer) {
+    return new SnapshotToken(pin, sharer, sharding, nodes, nextKeyspace, only);
+  }
+
+  SnapshotToken before(long keyspace) {
+    return new SnapshotToken(pin, reader, sharding, nodes, keyspace, only);
   }
 
   /// Returns the shard number of a part: `part` itself, or the only shard of a one-shard snapshot.
@@ -62,7 +77,7 @@ public record SnapshotToken(
 
   public String text() {
     String kind = only != null ? only.text() : sharding.wasSplit() ? "split" : "equal";
-    var text = new StringJoiner(" ").add(pin).add(kind);
+    var text = new StringJoiner(" ").add(reader.isEmpty() ? pin : pin + "/" + reader).add(kind);
     List<Long> starts = sharding.starts();
     for (int shard = 0; shard < nodes.size(); shard++) {
       text.add(Long.toHexString(starts.get(shard))).add(nodes.get(shard));
@@ -85,9 +100,11 @@ public record SnapshotToken(
         starts.add(Long.parseUnsignedLong(words.get(2 * shard), 16));
         nodes.add(words.get(2 * shard + 1));
       }
+      String[] ids = words.getFirst().split("/", 2);
       var token =
           new SnapshotToken(
-              words.getFirst(),
+              ids[0],
+              ids.length == 2 ? ids[1] : "",
               words.get(1).equals("split") ? Sharding.of(starts) : Sharding.equal(shards),
               nodes,
               Long.parseLong(words.getLast()),

@@ -367,7 +367,8 @@ class LocksAndPinsTest {
         cluster.start(name);
 
         assertThatExceptionOfType(Failure.class)
-            .isThrownBy(() -> pins.step("pin", 0, new PinStep.Take(Arc.ALL, false), soon()))
+            .isThrownBy(
+                () -> pins.step("pin", 0, new PinStep.Take(Arc.ALL, false, List.of()), soon()))
             .withMessageContaining("nothing was read, try again");
       }
     }
@@ -398,7 +399,7 @@ class LocksAndPinsTest {
           .matches(why -> why.isRefusal(Refusal.Reason.LOCKED));
       PinnedShard.takeHash(leader, hash + 1).close();
       for (String pin : List.of("decided", "undecided")) {
-        pins.step(pin, 0, new PinStep.Take(Arc.ALL, false), soon());
+        pins.step(pin, 0, new PinStep.Take(Arc.ALL, false, List.of()), soon());
       }
       pins.step("undecided", 0, new PinStep.Confirm(Set.of()), soon());
       var decided = new PinStep.Confirm(Set.of(attempt.call()));
@@ -422,21 +423,33 @@ class LocksAndPinsTest {
           .isThrownBy(() -> pins.page("undecided", 0, ALL))
           .matches(why -> why.is(Errors.SNAPSHOT_ENDED));
 
-      pins.step("decided", 0, new PinStep.Drop(), soon());
+      pins.step("decided", 0, new PinStep.Drop(List.of()), soon());
       pins.sweep();
       assertThat(pins.count()).as("its last page can be asked for again").isOne();
       now.addAndGet(Duration.ofSeconds(5).toNanos());
       pins.sweep();
       assertThat(pins.count()).isZero();
 
-      pins.step("failed", 0, new PinStep.Drop(), soon());
-      pins.step("failed", 0, new PinStep.Take(Arc.ALL, false), soon());
+      pins.step("shared", 0, new PinStep.Take(Arc.ALL, false, List.of("a", "b")), soon());
+      for (String reader : List.of("a", "a", "", "stranger")) {
+        pins.step("shared", 0, new PinStep.Drop(List.of(reader)), soon());
+      }
+      now.addAndGet(Duration.ofSeconds(5).toNanos());
+      pins.sweep();
+      assertThat(pins.page("shared", 0, ALL).rows()).as("b still reads it").hasSize(1);
+      pins.step("shared", 0, new PinStep.Drop(List.of("b")), soon());
+      now.addAndGet(Duration.ofSeconds(5).toNanos());
+      pins.sweep();
+      assertThat(pins.count()).isZero();
+
+      pins.step("failed", 0, new PinStep.Drop(List.of()), soon());
+      pins.step("failed", 0, new PinStep.Take(Arc.ALL, false, List.of()), soon());
       now.addAndGet(Duration.ofSeconds(30).toNanos());
       pins.sweep();
       assertThat(pins.count()).as("its drop has overtaken it").isZero();
 
       for (int i = 0; i <= 1_000; i++) {
-        pins.step("p" + i, 0, new PinStep.Take(Arc.ALL, false), soon());
+        pins.step("p" + i, 0, new PinStep.Take(Arc.ALL, false, List.of()), soon());
         assertThat(pins.page("p" + i, 0, ALL).rows()).hasSize(1);
         assertThat(pins.page("p0", 0, ALL).rows()).hasSize(1);
       }
@@ -446,7 +459,7 @@ class LocksAndPinsTest {
 
       var small = new SnapshotPins("node", _ -> leader, time, 1);
       small.step("large", 0, new PinStep.Ready(), soon());
-      small.step("large", 0, new PinStep.Take(Arc.ALL, false), soon());
+      small.step("large", 0, new PinStep.Take(Arc.ALL, false, List.of()), soon());
       assertThat(small.count()).as("its memtable is above the limit").isZero();
       pins.close();
     }

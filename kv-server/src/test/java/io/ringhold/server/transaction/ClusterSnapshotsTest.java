@@ -84,7 +84,7 @@ class ClusterSnapshotsTest {
     var time = new OnlyPauses();
     var calls = new ShardDispatcher("a", shards, shards, new DiskGuard(root, 0, 0), time);
     var trip = new DispatchContext(time.after(Duration.ofMinutes(1)), false);
-    return new ClusterSnapshots(new PinDispatcher(calls, shards)).take(2, hash, trip);
+    return new ClusterSnapshots(new PinDispatcher(calls, shards)).take(2, hash, true, trip);
   }
 
   /// Only the pauses between attempts take time, so a slow machine gets its second attempt too.

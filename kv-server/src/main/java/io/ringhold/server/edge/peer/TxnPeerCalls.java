@@ -70,10 +70,13 @@ final class TxnPeerCalls {
         switch (request.getStepCase()) {
           case READY -> new PinStep.Ready();
           case TAKE ->
-              new PinStep.Take(new Arc(take.getArcStart(), take.getArcEnd()), take.getHolds());
+              new PinStep.Take(
+                  new Arc(take.getArcStart(), take.getArcEnd()),
+                  take.getHolds(),
+                  request.getReadersList());
           case CONFIRM -> new PinStep.Confirm(Set.copyOf(request.getConfirm().getCommittedList()));
           case TAKE_HASH -> new PinStep.TakeHash(request.getTakeHash());
-          case DROP -> new PinStep.Drop();
+          case DROP -> new PinStep.Drop(request.getReadersList());
           case STEP_NOT_SET -> throw Errors.invalid("EMPTY_OPERATION", "the request has no step");
         };
     List<Long> committed =

@@ -60,6 +60,11 @@ final class CommandBacklog {
     return awaited;
   }
 
+  /// Whether somebody waits for a command that is not empty.
+  boolean hasWrites() {
+    return awaited > empty;
+  }
+
   /// Returns when [#awaited] last rose above 0.
   long firstAwaitedAtNanos() {
     return firstAwaitedAtNanos;

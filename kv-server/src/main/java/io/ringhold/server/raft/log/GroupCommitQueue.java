@@ -142,6 +142,9 @@ public final class GroupCommitQueue implements AutoCloseable {
             "shard %d has more writes waiting than it can commit before the deadline of this one; not applied, try again later");
       }
       queue.add(waiting);
+      if (queue.hasWrites()) {
+        pause.writeIsWaiting(waiting.sinceNanos());
+      }
       boolean isRenewal = waiting.command() instanceof Command.Renew;
       if (isRenewal) {
         renewal = waiting;
@@ -392,7 +395,7 @@ public final class GroupCommitQueue implements AutoCloseable {
     }
   }
 
-  /// Waits out the cool-down that follows each pause of proposals, so that [#hold] need not wait.
+  /// Waits out the cool-down of earlier pauses of proposals. Call it before [#hold].
   public void awaitRest() throws InterruptedException {
     lock.lock();
     try {
@@ -404,14 +407,17 @@ public final class GroupCommitQueue implements AutoCloseable {
     }
   }
 
-  /// Waits out any cool-down, then pauses proposals until `holder` calls [#release] or the pause
-  /// has lasted `longest`, unless other holders still need it. Returns when no entry is in flight,
-  /// or when the pause has ended.
+  /// Pauses proposals until `holder` calls [#release] or the pause has lasted `longest`, unless
+  /// other holders still need it. Returns when no entry is in flight, or when the pause has ended.
+  /// It does not wait for a cool-down, because its caller may be holding other shards.
   public void hold(Object holder, Duration longest) throws InterruptedException {
     lock.lock();
     try {
-      awaitRest();
-      pause.join(holder, longest, System.nanoTime());
+      long now = System.nanoTime();
+      pause.join(holder, longest, now);
+      if (queue.hasWrites()) {
+        pause.writeIsWaiting(now);
+      }
       for (long nanos; isBusy && (nanos = pause.left(System.nanoTime())) > 0; ) {
         idle.awaitNanos(nanos);
       }

@@ -54,6 +54,7 @@ public final class PinnedShard implements AutoCloseable {
   }
 
   /// Prepares for a snapshot with an empty write, which proves leadership and lets values expire.
+  /// Then it waits until the shard's writers have had their share of the time.
   public static void ready(Replica replica, Deadline deadline) throws InterruptedException {
     var _ = Errors.written(replica.write(Command.Write.NOTHING, deadline));
     replica.commitQueue().awaitRest();
@@ -82,9 +83,6 @@ public final class PinnedShard implements AutoCloseable {
   }
 
   private static Hold pauseWrites(Replica replica) throws InterruptedException {
-    // The cool-down after the previous pause is awaited first, so that it does not count towards
-    // the duration of this snapshot.
-    replica.commitQueue().awaitRest();
     var hold = new Hold();
     replica.commitQueue().hold(hold, longestPause(replica));
     // The entry that was in flight until now may have granted a short lease.

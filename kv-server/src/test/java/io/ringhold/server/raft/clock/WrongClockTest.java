@@ -167,7 +167,7 @@ class WrongClockTest {
         .ignoreException(Failure.class)
         .untilAsserted(() -> {
           pins.step(PIN, 0, new PinStep.Ready(), Deadline.in(DEADLINE));
-          pins.step(PIN, 0, new PinStep.Take(Arc.ALL, false), Deadline.in(DEADLINE));
+          pins.step(PIN, 0, new PinStep.Take(Arc.ALL, false, List.of()), Deadline.in(DEADLINE));
         });
     return pins;
   }
