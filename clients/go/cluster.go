@@ -1,6 +1,7 @@
 package ringhold
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"math/rand/v2"
@@ -22,6 +23,8 @@ type cluster struct {
 	nodes  *nodes
 	router router
 	known  atomic.Value // the id, which changes only under the mutex
+
+	displaced atomic.Bool // when last asked, the endpoints had left for a cluster that is no recovery of this one
 
 	mutex     sync.Mutex
 	witnesses map[string]bool // the endpoints that have answered with this id
@@ -89,6 +92,11 @@ func (c *cluster) greet(ctx context.Context, to *node) (string, *failure) {
 	if failed == nil {
 		message := fmt.Sprintf("%s is not known to be a node of the cluster %s; check the endpoints", to.address, c.id())
 		failed = &failure{verdict: notNow, reason: WrongCluster, message: message, metadata: map[string]string{"cluster_id": other.ClusterId}}
+		if c.displaced.Load() && c.nodes.isEndpoint(to) {
+			failed.verdict = refused
+			failed.message = fmt.Sprintf("%s leads to another cluster, which is no recovery of this client's cluster %s; nothing was read or changed there. "+
+				"Check the endpoints and the disks of the nodes. If the other cluster is meant, connect a new client", to.address, c.id())
+		}
 	}
 	// A refusal at a learned address may come from a stranger, so it does not end the call.
 	if !c.nodes.isEndpoint(to) && (failed.verdict == refused || failed.reason == WrongCluster || failed.reason == "NOT_RINGHOLD") {
@@ -135,6 +143,7 @@ func (c *cluster) note(from *node, answer *api.ClusterMapResponse) {
 	from.serves.Store(&id)
 	if isEndpoint && hasIDs {
 		c.witnesses[from.address] = true
+		c.displaced.Store(false)
 	}
 	atOwnAddress := (isEndpoint || c.direct[from.address]) && c.nodes.connectTo[from.address] == "" && listsAddress(answer, from.address)
 	var members []string
@@ -193,15 +202,25 @@ func (c *cluster) pollEndpoints() <-chan struct{} {
 	return c.poll
 }
 
-// followEndpoints changes to another cluster if the endpoints lead there now.
+// followEndpoints changes to a recovery of the cluster if the endpoints lead there now.
 func (c *cluster) followEndpoints() {
 	ctx, cancel := context.WithTimeout(c.nodes.life, usualPatience)
 	defer cancel()
 	endpoints := c.nodes.where(c.nodes.isEndpoint)
-	answers := make([]*api.ClusterMapResponse, len(endpoints))
+	answers, recoveries := make([]*api.ClusterMapResponse, len(endpoints)), make([]string, len(endpoints))
+	mayBeOurs := func(answer *api.ClusterMapResponse) bool {
+		return answer != nil && (answer.ClusterId == c.id() || answer.ClusterId == "")
+	}
 	var questions sync.WaitGroup
 	for i, endpoint := range endpoints {
-		questions.Go(func() { answers[i], _ = c.ask(ctx, endpoint) })
+		questions.Go(func() {
+			if answers[i], _ = c.ask(ctx, endpoint); answers[i] != nil && !mayBeOurs(answers[i]) {
+				var known bool
+				if recoveries[i], known = recoveredAs(ctx, endpoint, c.id()); !known {
+					answers[i] = nil
+				}
+			}
+		})
 	}
 	questions.Wait()
 
@@ -209,26 +228,24 @@ func (c *cluster) followEndpoints() {
 	defer c.mutex.Unlock()
 	defer close(c.poll)
 	c.poll = nil
-	mayBeOurs := func(answer *api.ClusterMapResponse) bool {
-		return answer != nil && (answer.ClusterId == c.id() || answer.ClusterId == "")
+	// One mistaken endpoint must not take the client away while the right ones are down.
+	haveLeft := !slices.Contains(answers, nil)
+	for i, answer := range answers {
+		haveLeft = haveLeft || answer != nil && c.witnesses[endpoints[i].address]
 	}
-	if slices.ContainsFunc(answers, mayBeOurs) {
+	haveLeft = haveLeft && !slices.ContainsFunc(answers, mayBeOurs)
+	recovered := cmp.Or(recoveries...)
+	if c.displaced.Store(haveLeft && recovered == ""); !haveLeft || recovered == "" {
 		return
 	}
-	for i, answer := range answers {
-		// One mistaken endpoint must not take the client away while the right ones are down.
-		if answer != nil && (c.witnesses[endpoints[i].address] || !slices.Contains(answers, nil)) {
-			for lock := range c.locks {
-				lock.end()
-			}
-			c.known.Store(answer.ClusterId)
-			clear(c.witnesses)
-			for j, endpoint := range endpoints {
-				if answers[j] != nil {
-					c.note(endpoint, answers[j])
-				}
-			}
-			return
+	for lock := range c.locks {
+		lock.end()
+	}
+	c.known.Store(recovered)
+	clear(c.witnesses)
+	for i, endpoint := range endpoints {
+		if answers[i] != nil {
+			c.note(endpoint, answers[i])
 		}
 	}
 }

@@ -32,7 +32,26 @@ func TestANodeOfAnotherCluster(t *testing.T) {
 	}
 }
 
-func TestInANewCluster(t *testing.T) {
+func TestAClusterThatIsNoRecovery(t *testing.T) {
+	become := func(f *fake, id string) {
+		f.locked(func() { f.clusters["a:1"], f.clusters["b:1"] = id, id; clear(f.served) })
+	}
+	for name, next := range map[string]string{"the own is back": "ours", "a recovery comes": "recovered"} {
+		onFake(t, "gets nothing until "+name, func(t *testing.T, ctx context.Context, f *fake) {
+			Must(f.store.Put(ctx, "k", "old"))
+			become(f, "stranger")
+			for _, err := range []error{errorOf(f.store.Put(ctx, "k", "new")), errorOf(f.store.Update(ctx, "k", exclaim)), errorOf(f.store.Watch(ctx))} {
+				is(t, err, ErrRefused)
+				is(t, err, WrongCluster)
+			}
+			same(t, f.requestsAt("a:1")+f.requestsAt("b:1"), 0)
+			become(f, next)
+			same(t, Must(f.store.Update(ctx, "k", exclaim)), "old!")
+		})
+	}
+}
+
+func TestInARecoveredCluster(t *testing.T) {
 	// The new cluster gives the key the version 1, which it had in the old one.
 	recreateWith := func(f *fake, key string) {
 		f.recreate()

@@ -40,7 +40,7 @@ func (f *fake) silenceMembers() {
 	f.locked(func() { f.delays["a:1"], f.delays["b:1"] = time.Hour, time.Hour })
 }
 
-// recreate puts a new, empty cluster at the same addresses.
+// recreate puts a recovery of the cluster, which has lost all keys, at the same addresses.
 func (f *fake) recreate() {
 	f.locked(func() {
 		f.clusters["a:1"], f.clusters["b:1"], f.history = "new", "new", nil
@@ -65,7 +65,11 @@ func (f *fake) newNode(address string) *grpc.Server {
 		}
 		for _, meant := range metadata.ValueFromIncomingContext(ctx, "ringhold-cluster-id") {
 			if own := f.clusters[address]; own != "" && own != meant && !f.ignoresClusterIDs {
-				return noWith(WrongCluster, map[string]string{"cluster_id": own})
+				facts := map[string]string{"cluster_id": own, "recovered_from": meant}
+				if own == "stranger" {
+					delete(facts, "recovered_from")
+				}
+				return noWith(WrongCluster, facts)
 			}
 		}
 		if f.clusters[address] == "secured" {

@@ -62,6 +62,16 @@ func mapOrID(ctx context.Context, from *node, named string) (*api.ClusterMapResp
 	return answer, failed
 }
 
+// recoveredAs returns the id of the node's cluster if that was recovered from the named one, and else "".
+// known is false if the node has not said which is the case.
+func recoveredAs(ctx context.Context, from *node, named string) (id string, known bool) {
+	_, failed := mapOf(metadata.AppendToOutgoingContext(ctx, clusterHeader, named), from)
+	if known = failed != nil && failed.reason == WrongCluster; known && failed.metadata["recovered_from"] == named {
+		id = failed.metadata["cluster_id"]
+	}
+	return id, known
+}
+
 func mapOf(ctx context.Context, from *node) (*api.ClusterMapResponse, *failure) {
 	var receiver peer.Peer
 	answer, err := from.kv.ClusterMap(ctx, &api.ClusterMapRequest{}, grpc.Peer(&receiver))

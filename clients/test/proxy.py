@@ -32,11 +32,6 @@ class Proxy(grpc.GenericRpcHandler):
         self.then_refuse = then_refuse
         self.lost = False
 
-    def lead_to(self, address: str) -> None:
-        """From now on, the proxy stands for a cluster with this one node."""
-        old, self.nodes, self.channel = self.channel, [address], grpc.insecure_channel(address)
-        old.close()
-
     def service(self, handler_call_details: grpc.HandlerCallDetails) -> grpc.RpcMethodHandler[Any, Any]:
         return grpc.unary_stream_rpc_method_handler(partial(self.forward, handler_call_details.method))
 

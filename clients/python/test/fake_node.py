@@ -47,6 +47,7 @@ NO_LEADER = Fault("NO_LEADER", grpc.StatusCode.UNAVAILABLE)
 class FakeCluster:
     def __init__(self, cluster_id: str = "ours") -> None:
         self.id = cluster_id  # An older node has none.
+        self.is_recovery = True  # It says that it was recovered from the cluster that a request names.
         self.unknown_in_pipeline = ""
         self.advertised: list[str] = []
         self.leader = ""  # This is one of the advertised addresses.
@@ -92,7 +93,8 @@ class FakeCluster:
             return self.replaced_by._serve(method, request, context)
         meant = dict(context.invocation_metadata()).get("ringhold-cluster-id", self.id)
         if self.id and meant != self.id and "ringhold-cluster-id" not in self.ignored:
-            Fault("WRONG_CLUSTER").send(context)
+            facts = {"cluster_id": self.id} | ({"recovered_from": str(meant)} if self.is_recovery else {})
+            Fault("WRONG_CLUSTER", metadata=facts).send(context)
         try:
             return self._answer(method, request, context)
         except Fault as fault:

@@ -40,7 +40,26 @@ def test_an_advertised_address_is_used_only_with_our_id(
     assert bool(other.entries) == (theirs == "a")
 
 
-def test_plain_calls_go_on_in_a_new_cluster(cluster: FakeCluster, other: FakeCluster, store: Store[str]) -> None:
+@pytest.mark.parametrize("then", ["ours is back", "a recovery comes"])
+def test_a_cluster_that_is_no_recovery_gets_nothing(
+    cluster: FakeCluster, other: FakeCluster, store: Store[str], then: str
+) -> None:
+    store.put("k", "ours")
+    cluster.replaced_by, other.is_recovery = other, False
+    calls: list[Callable[[], object]] = [
+        lambda: store.put("k", "v"),
+        lambda: store.get("k"),
+        lambda: next(store.watch(position="0")),
+    ]
+    for call in calls:
+        with pytest.raises(Refused, match="no recovery of this client's cluster ours"):
+            call()
+    assert set(other.requests) == {"ClusterMap"}
+    cluster.replaced_by, other.is_recovery = None if then == "ours is back" else other, True
+    assert store.get("k") == ("ours" if then == "ours is back" else None)
+
+
+def test_plain_calls_go_on_in_a_recovery(cluster: FakeCluster, other: FakeCluster, store: Store[str]) -> None:
     store.increment("n")
     cluster.replaced_by = other
     assert store.increment("n") == 1
@@ -128,6 +147,8 @@ def test_an_operation_does_not_go_on_in_a_new_cluster(
         ("a=old member=new", "old"),
         ("a=old a=new b=down a=new", "new"),
         ("a=old b=new a=new", "new"),
+        ("a=old a=stranger b=stranger a=stranger", "old"),
+        ("a=old a=stranger b=stranger b=new a=stranger", "new"),
     ],
 )
 def test_the_endpoints_say_which_cluster_is_meant(events: str, meant: str) -> None:
@@ -136,5 +157,7 @@ def test_the_endpoints_say_which_cluster_is_meant(events: str, meant: str) -> No
         if answer == "down":
             directory.failed(address, 0, has_answered=False)
         else:
-            assert directory.admit(address, wire.ClusterMapResponse(cluster_id=answer)) == (answer == directory.cluster)
+            recovered_from = "old" if answer == "new" else ""
+            is_admitted = directory.admit(address, wire.ClusterMapResponse(cluster_id=answer), recovered_from)
+            assert is_admitted == (answer == directory.cluster)
     assert directory.cluster == meant

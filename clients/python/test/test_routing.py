@@ -37,8 +37,8 @@ class Connection:
         if self.node in network.frozen or self.node in network.states:
             network.pass_time(seconds)
             raise error(Fault(code=grpc.StatusCode.DEADLINE_EXCEEDED))
-        if cluster and dict(headers).get("ringhold-cluster-id", cluster) != cluster:
-            raise error(Fault("WRONG_CLUSTER"))
+        if cluster and (meant := dict(headers).get("ringhold-cluster-id", cluster)) != cluster:
+            raise error(Fault("WRONG_CLUSTER", metadata={"cluster_id": cluster, "recovered_from": meant}))
         if "Map" in path:
             network.maps += 1
             return network.map_at(self.node, cluster).SerializeToString()

@@ -25,6 +25,8 @@ class Directory:
         # Since an endpoint last answered for our cluster, these have answered for another one, or not at all.
         self._foreign: set[str] = set()
         self._silent: set[str] = set()
+        # These of the foreign ones have answered for a recovery of our cluster.
+        self._recovered: set[str] = set()
         # These count the failures since the last call that succeeded.
         self._endpoint_failures = 0
         self._seconds_for_members = 0.0
@@ -70,11 +72,18 @@ class Directory:
         if not has_answered:
             self._silent.add(address)
 
-    def admit(self, address: str, answer: wire.ClusterMapResponse) -> bool:
-        """Takes note of the map that came from the address, and tells whether requests may go there."""
+    def admit(self, address: str, answer: wire.ClusterMapResponse, recovered_from: str = "") -> bool:
+        """Takes note of the map that came from the address, and tells whether requests may go there.
+
+        `recovered_from` is an id that the map's cluster says it had before a recovery.
+        """
         if self.is_endpoint(address):
             if self.cluster and answer.cluster_id not in ("", self.cluster):
                 self._foreign.add(address)
+                if recovered_from != self.cluster:
+                    self._recovered.discard(address)
+                    return False
+                self._recovered.add(address)
                 if not self._endpoints_have_moved():
                     return False
                 self._confirmed.clear()
@@ -82,10 +91,15 @@ class Directory:
             self._confirmed.add(address)
             self._foreign.clear()
             self._silent.clear()
+            self._recovered.clear()
         elif answer.cluster_id != self.cluster:
             return False
         self._learn_members(answer)
         return True
+
+    def is_displaced(self) -> bool:
+        """Whether the endpoints have left for a cluster that is no recovery of ours."""
+        return not self._recovered and self._endpoints_have_moved()
 
     def _endpoints_have_moved(self) -> bool:
         """An endpoint that never led to our cluster may be a mistake, so it does not decide while others are down."""

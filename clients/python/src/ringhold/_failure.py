@@ -124,6 +124,12 @@ def unreachable(address: str, why: str) -> Failure:
     return Failure(Verdict.NOT_NOW, "UNREACHABLE", f"no node can be reached at {address}; {advice}. Cause: {why}")
 
 
+def displaced(address: str, cluster: str, other: str) -> Failure:
+    what = f"{address} leads to another cluster, which is no recovery of this client's cluster {cluster}"
+    advice = "check the endpoints and the disks of the nodes. If the other cluster is meant, connect a new client"
+    return Failure(Verdict.REFUSED, "WRONG_CLUSTER", f"{what}; {advice}", {"cluster_id": other})
+
+
 def other_cluster(address: str) -> Failure:
     what = f"{address} has not shown that it belongs to the cluster which this client has used so far"
     return Failure(Verdict.NOT_NOW, "WRONG_CLUSTER", f"{what}; check that all endpoints lead to one cluster")

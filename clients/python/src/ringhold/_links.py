@@ -110,10 +110,10 @@ class Links:
         with self._guard:
             link.users -= 1
 
-    def admit(self, link: Link, answer: wire.ClusterMapResponse) -> bool:
+    def admit(self, link: Link, answer: wire.ClusterMapResponse, recovered_from: str = "") -> bool:
         with self._guard:
             preferred = self.directory.preferred(link.address, answer)
-            if not self.directory.admit(link.address, answer):
+            if not self.directory.admit(link.address, answer, recovered_from):
                 return False
             if preferred != link.address and not self.closed:
                 self._preferred = self._open_link(preferred)

@@ -14,7 +14,7 @@ from google.protobuf.message import Message
 
 from ._channel import Headers
 from ._directory import Directory
-from ._failure import Failure, Verdict, diagnose, other_cluster, timed_out, unreachable
+from ._failure import Failure, Verdict, diagnose, displaced, other_cluster, timed_out, unreachable
 from ._link import Link, StreamChannel
 from ._links import Links
 from ._pipeline import Pipeline
@@ -199,7 +199,11 @@ class Nodes:
         since, is_endpoint = self.runtime.now(), self._links.directory.is_endpoint(link.address)
         until = min(until, since + (ATTEMPT_SECONDS if is_endpoint else MEMBER_SECONDS))
         try:
-            if not self._links.admit(link, await self._map(link, "", until)):
+            answer = await self._map(link, "", until)
+            recovered_from = await self._recovered_from(link, answer.cluster_id, until) if is_endpoint else ""
+            if not self._links.admit(link, answer, recovered_from):
+                if is_endpoint and self._links.directory.is_displaced():
+                    raise displaced(link.address, self.cluster, answer.cluster_id)
                 raise other_cluster(link.address)
         except Failure as failure:
             if is_endpoint and failure.verdict is not Verdict.IN_DOUBT:
@@ -208,6 +212,19 @@ class Nodes:
             # Even a refused login means nothing at a member's address, because another cluster may be there.
             self._links.leave(link, since, timed_out=failure.reason == "TIMEOUT")
             raise unreachable(link.address, failure.message) from failure
+
+    async def _recovered_from(self, link: Link, other: str, until: float) -> str:
+        """Returns the id of our cluster if the `other` one at the link was recovered from it, and else nothing."""
+        if not (ours := self.cluster) or other in ("", ours):
+            return ""
+        try:
+            await self._map(link, ours, until)
+        except Failure as failure:
+            if failure.reason != "WRONG_CLUSTER":
+                raise
+            if failure.metadata.get("cluster_id") == other:
+                return failure.metadata.get("recovered_from", "")
+        return ""
 
     async def _map(self, link: Link, cluster: str, until: float) -> wire.ClusterMapResponse:
         link.map_is_old, link.map_asked_at = False, self.runtime.now()
@@ -251,7 +268,9 @@ class Nodes:
     def _failed(self, link: Link, failure: Failure, since: float) -> None:
         if failure.reason == "WRONG_CLUSTER":
             self._links.met_other_cluster(link)
-        if failure.verdict is not Verdict.REFUSED and failure.reason not in STAY:
+        # Another endpoint may be the first to lead to our cluster again.
+        is_final = failure.verdict is Verdict.REFUSED and failure.reason != "WRONG_CLUSTER"
+        if not is_final and failure.reason not in STAY:
             self._links.leave(link, since, timed_out=failure.reason == "TIMEOUT")
 
     def _channel(self, address: str) -> Channel:

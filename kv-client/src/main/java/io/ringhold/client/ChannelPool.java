@@ -54,7 +54,7 @@ final class ChannelPool implements AutoCloseable {
     return verifier;
   }
 
-  /// Whether the endpoints now lead to a different cluster, so that this pool is closed for good.
+  /// Whether the endpoints now lead to a recovered cluster, so that this pool is closed for good.
   boolean isReplaced() {
     return links.isReplaced();
   }

@@ -7,8 +7,9 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// Decides which cluster a call goes to when the endpoints lead to a new one. A single call follows
-/// them. The calls of one operation stay in the cluster that answered the first of them.
+/// Decides which cluster a call goes to when the endpoints lead to a recovery of the client's. A
+/// single call follows them. The calls of one operation stay in the cluster that answered the first
+/// of them.
 final class ClusterBinding {
   interface Call<R> {
     R in(ClusterConnection connection) throws InterruptedException;
@@ -64,7 +65,7 @@ final class ClusterBinding {
     return run(deadline, () -> true, call);
   }
 
-  /// @param mayFollow whether the call may be repeated in a new cluster that has replaced this one
+  /// @param mayFollow whether the call may be repeated in a recovery that has replaced this cluster
   <R> R run(Deadline deadline, BooleanSupplier mayFollow, Call<R> call) {
     ClusterConnection connection = connection();
     try {

@@ -16,6 +16,7 @@ import io.ringhold.api.v1.ClusterMapRequest;
 import io.ringhold.api.v1.ClusterMapResponse;
 import io.ringhold.api.v1.KvGrpc;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -48,6 +49,8 @@ final class ClusterIdVerifier implements ClientInterceptor {
   private final AtomicReference<@Nullable Origin> origin = new AtomicReference<>();
   private final Set<String> confirmed = ConcurrentHashMap.newKeySet();
   private final Set<String> endpointsThatAnswered = ConcurrentHashMap.newKeySet();
+  private volatile boolean isDisplaced;
+  private volatile String recoveredId = "";
 
   ClusterIdVerifier(List<String> endpoints, Transport transport) {
     this.endpoints = Set.copyOf(endpoints);
@@ -136,6 +139,7 @@ final class ClusterIdVerifier implements ClientInterceptor {
       }
     }
     endpointsThatAnswered.add(address);
+    isDisplaced = false;
   }
 
   private void completeOrigin(Duration timeout) throws AttemptException {
@@ -181,11 +185,12 @@ final class ClusterIdVerifier implements ClientInterceptor {
     return new AttemptException(GrpcErrorClassifier.otherCluster(address, Map.of()));
   }
 
-  /// Asks every configured endpoint, and returns whether a new cluster has replaced the client's.
-  /// No endpoint may answer from the old cluster. In addition, either all must answer from another
-  /// cluster, or one that used to answer from the old cluster must.
-  boolean haveEndpointsLeft() {
+  /// Asks every configured endpoint, and returns whether they have left the client's cluster for a
+  /// recovery of it. No endpoint may answer from the old cluster. In addition, either all must
+  /// answer from another cluster, or one that used to answer from the old cluster must.
+  boolean leadToRecovery() {
     Set<String> refusing = new HashSet<>();
+    String recovered = null;
     boolean isStillThere = false;
     for (String endpoint : endpoints) {
       try {
@@ -194,11 +199,38 @@ final class ClusterIdVerifier implements ClientInterceptor {
       } catch (AttemptException e) {
         if (e.failure().reason().equals(AttemptFailure.WRONG_CLUSTER)) {
           refusing.add(endpoint);
+          if (id().equals(e.failure().metadata().get("recovered_from"))) {
+            recovered = e.failure().metadata().get("cluster_id");
+          }
         }
       }
     }
-    boolean hasOneChanged = endpointsThatAnswered.removeAll(refusing);
-    return !isStillThere && (hasOneChanged || refusing.equals(endpoints));
+    if (isStillThere) {
+      endpointsThatAnswered.removeAll(refusing);
+    }
+    boolean haveLeft =
+        !isStillThere
+            && (refusing.equals(endpoints)
+                || !Collections.disjoint(refusing, endpointsThatAnswered));
+    isDisplaced = haveLeft && recovered == null;
+    if (haveLeft && recovered != null) {
+      recoveredId = recovered;
+      return true;
+    }
+    return false;
+  }
+
+  /// Whether the endpoints had left for a cluster that is no recovery of the client's, when they
+  /// were asked last.
+  boolean isDisplaced() {
+    return isDisplaced;
+  }
+
+  /// Fixes the cluster id to that of the recovery which `replaced` has found. Otherwise the first
+  /// endpoint to answer would decide, and it may lead to a third cluster.
+  void succeed(ClusterIdVerifier replaced) {
+    Origin before = requireNonNull(replaced.origin.get());
+    origin.set(new Origin(before.address(), before.name(), replaced.recoveredId));
   }
 
   @Override

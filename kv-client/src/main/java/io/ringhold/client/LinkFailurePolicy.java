@@ -48,6 +48,13 @@ final class LinkFailurePolicy {
       if (verifier.isEndpoint(address) && asksEndpoints.compareAndSet(false, true)) {
         DaemonThreads.start("ringhold-endpoints", this::endIfReplaced);
       }
+      // A refusal that tells of a recovery is newer than the endpoints' last answers.
+      if (verifier.isEndpoint(address)
+          && verifier.isDisplaced()
+          && !e.failure().metadata().containsKey("recovered_from")) {
+        link.sent();
+        return new AttemptException(displaced(address, e.failure()));
+      }
     }
     if (e.failure().verdict() != Verdict.UNREACHABLE) {
       link.sent();
@@ -61,6 +68,17 @@ final class LinkFailurePolicy {
     return e;
   }
 
+  private AttemptFailure displaced(String address, AttemptFailure refusal) {
+    return new AttemptFailure(
+        Verdict.REFUSED,
+        AttemptFailure.WRONG_CLUSTER,
+        "%s leads to another cluster, which is no recovery of this client's cluster %s; nothing was read or changed there. Check the endpoints and the disks of the nodes. If the other cluster is meant, connect a new client"
+            .formatted(address, verifier.id()),
+        refusal.metadata(),
+        Duration.ZERO,
+        null);
+  }
+
   /// Whether an address may be a load balancer, because it is not a node's own address.
   private boolean mayLeadToSeveralNodes(String address) {
     Set<String> known = members;
@@ -69,7 +87,7 @@ final class LinkFailurePolicy {
 
   private void endIfReplaced() {
     try {
-      if (verifier.haveEndpointsLeft()) {
+      if (verifier.leadToRecovery()) {
         links.endAsReplaced();
       }
     } finally {

@@ -112,7 +112,7 @@ final class OpenLinks {
     return AttemptFailure.OF_OTHER_CLUSTER.equals(end.get());
   }
 
-  /// Ends all links for good, because the endpoints lead to another cluster.
+  /// Ends all links for good, because the endpoints lead to a recovery of the cluster.
   void endAsReplaced() {
     if (end.compareAndSet(null, AttemptFailure.OF_OTHER_CLUSTER)) {
       endConnections();

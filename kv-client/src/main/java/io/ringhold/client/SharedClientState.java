@@ -29,12 +29,14 @@ final class SharedClientState implements AutoCloseable {
     return hasChangedCluster;
   }
 
-  /// Returns the connection that succeeds `replaced`, whose endpoints now lead to another cluster.
-  /// The first caller opens it, and later callers get the same one.
+  /// Returns the connection that succeeds `replaced`, whose endpoints now lead to its recovery. The
+  /// first caller opens it, and later callers get the same one.
   synchronized ClusterConnection successorOf(ClusterConnection replaced) {
     if (!closed && connection.equals(replaced)) {
       hasChangedCluster = true;
-      connection = opening.get();
+      ClusterConnection successor = opening.get();
+      successor.channels().verifier().succeed(replaced.channels().verifier());
+      connection = successor;
     }
     return connection;
   }

@@ -8,6 +8,7 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.protobuf.StatusProto;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /// Errors as Ringhold servers make them.
 final class Errors {
@@ -15,6 +16,15 @@ final class Errors {
 
   static StatusRuntimeException refused(Status.Code code, String reason) {
     return StatusProto.toStatusRuntimeException(status(code, reason, Map.of()).build());
+  }
+
+  static StatusRuntimeException wrongCluster(String id, @Nullable String recoveredFrom) {
+    var facts =
+        recoveredFrom == null
+            ? Map.of("cluster_id", id)
+            : Map.of("cluster_id", id, "recovered_from", recoveredFrom);
+    return StatusProto.toStatusRuntimeException(
+        status(Status.Code.FAILED_PRECONDITION, "WRONG_CLUSTER", facts).build());
   }
 
   static StatusRuntimeException conditionFailed(int operation) {

@@ -46,6 +46,9 @@ final class FakeCluster implements AutoCloseable {
   /// With another id it is a new cluster at the same addresses.
   volatile String id = UUID.randomUUID().toString();
 
+  /// Whether the cluster says that it was recovered from the one that a request names.
+  volatile boolean isRecovery = true;
+
   /// False for nodes of an older build, which tell their id only through the admin service.
   volatile boolean checksId = true;
 

@@ -147,7 +147,7 @@ final class FakeNode extends KvGrpc.KvImplBase {
       if (!cluster.checksId || named == null || named.equals(cluster.id)) {
         return next.startCall(call, headers);
       }
-      var refusal = Errors.refused(Status.Code.FAILED_PRECONDITION, "WRONG_CLUSTER");
+      var refusal = Errors.wrongCluster(cluster.id, cluster.isRecovery ? named : null);
       call.close(refusal.getStatus(), refusal.getTrailers());
       return new ServerCall.Listener<>() {};
     }

@@ -10,6 +10,7 @@ import io.ringhold.api.v1.PutRequest;
 import io.ringhold.api.v1.ScanRequest;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
@@ -73,7 +74,53 @@ class OtherClusterTest {
   }
 
   @Test
-  void callsAndNewOperationsGoOnInANewCluster() {
+  void aClusterThatIsNoRecoveryGetsNothingUntilTheOwnIsBack() throws InterruptedException {
+    store.put("a", "1");
+    String own = cluster.id;
+    try (var watch = client.watch("", ScanRange.all(), Watch.FROM_NOW, false)) {
+      cluster.isRecovery = false;
+      cluster.id = "stranger";
+      cluster.seen.clear();
+      cluster.watches.take().onCompleted();
+      for (ThrowingCallable call :
+          List.<ThrowingCallable>of(
+              () -> store.put("a", "2"),
+              () -> store.get("a"),
+              () -> client.admin().cluster(),
+              watch::nextPage)) {
+        assertThatThrownBy(call)
+            .isInstanceOf(RefusedException.class)
+            .hasFieldOrPropertyWithValue("reason", "WRONG_CLUSTER")
+            .hasMessageContaining("no recovery of this client's cluster " + own);
+      }
+    }
+    assertThat(cluster.seen).isEmpty();
+
+    cluster.id = own;
+    assertThat(store.get("a")).contains("1");
+  }
+
+  @Test
+  void aRecoveryIsFollowedAfterAStrangerAndNotLeftForIt() {
+    var options = KvClientOptions.to(cluster.node("a").address(), other.node("a").address());
+    other.isRecovery = false;
+    try (var mixed = new KvClient(options.withDeadline(AMPLE), FakeCluster::connecting)) {
+      storeOf(mixed).put("a", "1");
+      cluster.isRecovery = false;
+      cluster.id = "stranger";
+      assertWrongCluster(() -> storeOf(mixed).get("a"));
+
+      cluster.isRecovery = true;
+      cluster.id = "recovered";
+      cluster.node("a").next(FakeNode.error(Errors.retry("NOT_READY", 1, Map.of())));
+      await().atMost(AMPLE).ignoreExceptions().until(() -> storeOf(mixed).put("a", "2") > 0);
+      assertThat(mixed.admin().cluster().known().clusterId()).isEqualTo("recovered");
+    }
+    assertThat(other.seen).isEmpty();
+  }
+
+  @Test
+  void callsAndNewOperationsGoOnInARecoveredCluster() {
     store.put("a", "1");
     cluster.id = "second";
     store.put("a", "2");

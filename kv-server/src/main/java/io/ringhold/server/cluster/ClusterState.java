@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The cluster document: members, shard placement, keyspaces, users and moves, in the meta group.
 ///
+/// @param recoveredFrom the ids that the cluster had before each of its recoveries, oldest first
 /// @param epoch counts every change of the document, from 1
 /// @param featureLevel the level that every member's build supports; features above it stay off
 /// @param replication how many replicas each shard should have, given enough nodes
@@ -25,6 +26,7 @@ import org.jspecify.annotations.Nullable;
 public record ClusterState(
     String cluster,
     String clusterId,
+    List<String> recoveredFrom,
     long epoch,
     int featureLevel,
     int replication,
@@ -41,6 +43,7 @@ public record ClusterState(
   public static final int META = -1;
 
   public ClusterState {
+    recoveredFrom = List.copyOf(recoveredFrom);
     members = List.copyOf(members);
     placement = placement.stream().map(List::copyOf).toList();
     metaVoters = List.copyOf(metaVoters);
@@ -241,6 +244,7 @@ public record ClusterState(
     return new ClusterState(
         cluster,
         clusterId,
+        recoveredFrom,
         draft.epoch,
         draft.featureLevel,
         draft.replication,

@@ -42,6 +42,8 @@ public final class ClusterStateCodec {
             state.featureLevel(),
             state.replication(),
             state.nextId()));
+    // Older builds skip these lines, so they need no feature level, which a recovery cannot raise.
+    state.recoveredFrom().forEach(id -> lines.add(line("recovered-from", id)));
     for (Member member : state.members()) {
       lines.add(
           line(
@@ -201,6 +203,7 @@ public final class ClusterStateCodec {
     return new ClusterState(
         head[1],
         head[2],
+        all(lines, "recovered-from").stream().map(fields -> fields[1]).toList(),
         Long.parseLong(head[3]),
         Integer.parseInt(head[4]),
         Integer.parseInt(head[5]),

@@ -4,6 +4,7 @@ import io.ringhold.ring.Sharding;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /// The rules for the document of a cluster that was recovered from a lost majority (ADR 48).
 
@@ -39,6 +40,7 @@ public final class RecoveredCluster {
         new ClusterState(
             old.cluster(),
             clusterId,
+            Stream.concat(old.recoveredFrom().stream(), Stream.of(old.clusterId())).toList(),
             old.epoch() + GAP,
             old.featureLevel(),
             old.replication(),

@@ -68,6 +68,7 @@ public record InitialCluster(
     return new ClusterState(
         cluster,
         clusterId,
+        List.of(),
         1,
         featureLevel,
         replication,

@@ -113,10 +113,7 @@ public final class NodeHolder {
   /// @param named the request's cluster id; null or empty skips the check
   public void requireCluster(@Nullable String named) {
     if (named != null && !named.isEmpty()) {
-      String own = serving().view().state().clusterId();
-      if (!own.equals(named)) {
-        throw Errors.wrongCluster(own);
-      }
+      ClusterIdCheck.require(serving().view().state(), named);
     }
   }
 

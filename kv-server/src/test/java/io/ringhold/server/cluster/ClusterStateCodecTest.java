@@ -95,6 +95,7 @@ class ClusterStateCodecTest {
         new ClusterState(
             "production",
             UUID.randomUUID().toString(),
+            List.of(),
             123_456,
             3,
             3,
@@ -168,6 +169,7 @@ class ClusterStateCodecTest {
     return new ClusterState(
         "shop",
         "id-" + random.nextInt(),
+        List.of("first", "second").subList(0, random.nextInt(3)),
         random.nextLong(Long.MAX_VALUE),
         random.nextInt(9),
         random.nextInt(9),

@@ -18,6 +18,7 @@ public final class States {
     return new ClusterState(
         "shop",
         "id",
+        List.of(),
         1,
         1,
         replication,

@@ -127,6 +127,7 @@ final class ElasticCluster implements AutoCloseable {
         new ClusterState(
             "shop",
             UUID.randomUUID().toString(),
+            List.of(),
             1,
             1,
             3,
