@@ -65,6 +65,11 @@ class BadStartIT {
 
       refuses(
           cluster,
+          "the network without certificates",
+          "RINGHOLD_ALLOW_UNAUTHENTICATED=true",
+          environment -> environment.put("RINGHOLD_HOST", "0.0.0.0"));
+      refuses(
+          cluster,
           "no certificates",
           "/nowhere/tls.crt",
           environment -> environment.put("RINGHOLD_TLS_DIR", "/nowhere"));
