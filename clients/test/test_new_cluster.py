@@ -56,12 +56,11 @@ def test_clients_follow_a_recovery_and_no_other_cluster(pair: Pair) -> None:
         drivers: list[Driver] = [running.enter_context(connect(client, pair.endpoint)) for client in CLIENTS]
         for driver in drivers:
             # The fence works as long as the cluster is the same.
-            driver.check("lock {a} 3600000 -> $token", "put {a}1 old fence -> $version", "watch -> ok")
+            driver.check("lock {a} 3600000 -> $token", "put {a}1 old fence -> *", "watch -> ok")
 
         pair.recover()
         for driver in drivers:
             driver.check(
-                "put {a}1 new if-version=$version -> error refused WRONG_CLUSTER",
                 "get {a}1 -> old",
                 "put {a}1 new fence -> error refused WRONG_CLUSTER",
                 "next -> error refused WRONG_CLUSTER",

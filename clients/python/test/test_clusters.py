@@ -44,13 +44,13 @@ def test_an_advertised_address_is_used_only_with_our_id(
 def test_a_cluster_that_is_no_recovery_gets_nothing(
     cluster: FakeCluster, other: FakeCluster, store: Store[str], then: str
 ) -> None:
+    def watch() -> object:
+        with store.watch(position="0") as changes:
+            return next(changes)
+
     store.put("k", "ours")
     cluster.replaced_by, other.is_recovery = other, False
-    calls: list[Callable[[], object]] = [
-        lambda: store.put("k", "v"),
-        lambda: store.get("k"),
-        lambda: next(store.watch(position="0")),
-    ]
+    calls: list[Callable[[], object]] = [lambda: store.put("k", "v"), lambda: store.get("k"), watch]
     for call in calls:
         with pytest.raises(Refused, match="no recovery of this client's cluster ours"):
             call()

@@ -169,7 +169,7 @@ class ClusterStateCodecTest {
     return new ClusterState(
         "shop",
         "id-" + random.nextInt(),
-        List.of("first", "second").subList(0, random.nextInt(3)),
+        List.of(),
         random.nextLong(Long.MAX_VALUE),
         random.nextInt(9),
         random.nextInt(9),

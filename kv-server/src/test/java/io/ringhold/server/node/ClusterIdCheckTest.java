@@ -21,6 +21,8 @@ class ClusterIdCheckTest {
   @Test
   void aClusterKnowsEachOfItsEarlierIds() {
     ClusterIdCheck.require(third, "third");
+    assertThat(ClusterStateCodec.encode(third))
+        .contains("\nrecovered-from\tid\nrecovered-from\tsecond\n");
     for (String earlier : List.of(founded.clusterId(), "second")) {
       assertThat(refusal(third, earlier))
           .isEqualTo(Map.of("cluster_id", "third", "recovered_from", earlier));
