@@ -10,7 +10,7 @@ MODULES = ("kv-server", "lib/kv-sql", "kv-client", "lib/kv-backup", "lib/kv-tool
 
 # Reasons are plain strings. One with an underscore counts wherever it stands, so that a new way to make errors cannot hide it.
 SEVERAL_WORDS = re.compile(r'"([A-Z][A-Z0-9]*(?:_[A-Z0-9]+)+)"')
-NO_REASON = re.compile(r"(RINGHOLD|AWS|XDG|JAVA|JDK|QUARKUS)_\w+|KV_AOT|PER_SHARD|EXPIRES_AT|\w+_EVENT_LOOP_GROUP")
+NO_REASON = re.compile(r"(RINGHOLD|AWS|XDG|JAVA|JDK|QUARKUS|CURRENT)_\w+|KV_AOT|PER_SHARD|EXPIRES_AT|\w+_EVENT_LOOP_GROUP")
 # Most single words are labels and keywords. One counts as the first string in a call that makes an error, or as a constant of its name.
 ONE_WORD = re.compile(r'\b(?:error|invalid|\w*[rR]efused|KvException|own|report|say)\((?:[^"()]|\([^"()]*\))*"([A-Z]{2,})"')
 CONSTANT = re.compile(r'\bString ([A-Z]+) = "\1"')

@@ -64,6 +64,25 @@ final class StatementStore implements SqlStore {
   }
 
   @Override
+  public boolean hasSnapshots() throws InterruptedException {
+    return requests.defaultSnapshot(caller, keyspace, null) != null;
+  }
+
+  /// A pin cannot move to another node, so a snapshot is also lost while its node does not answer.
+  @Override
+  public boolean releaseSnapshotIfLost(RuntimeException failure) {
+    boolean isLost =
+        failure instanceof Failure why
+            && (why.is(Errors.SNAPSHOT_ENDED)
+                || why.isRefusal(Refusal.Reason.CLOCKS_DIFFER)
+                || why.isRefusal(Refusal.Reason.SHARD_UNAVAILABLE));
+    if (isLost) {
+      endSnapshot();
+    }
+    return isLost;
+  }
+
+  @Override
   public void readSnapshot(String snapshot) {
     this.snapshot = snapshot;
     isSnapshotInCursor = !snapshot.isEmpty();

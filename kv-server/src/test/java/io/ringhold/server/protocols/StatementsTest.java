@@ -39,13 +39,13 @@ class StatementsTest extends OnSecureNode {
   }
 
   @Test
-  void rivalsLoseNoUpdateAndASnapshotSeesNoneOfThemInPart() throws Exception {
+  void rivalsLoseNoUpdateAndAnAggregateSeesNoneOfThemInPart() throws Exception {
     run(insert("rival/", 8));
     String spread = "SELECT MAX(n) - MIN(n) FROM default WHERE key LIKE 'rival/%'";
     Callable<Object> updateAndLook =
         () -> {
           run("UPDATE default SET n = n + 1 WHERE key LIKE 'rival/%'");
-          return node.admin.executeSnapshot(
+          return node.admin.execute(
               spread, List.of(), page -> assertThat(page.rows()).containsExactly(List.of(0L)));
         };
 
@@ -141,6 +141,16 @@ class StatementsTest extends OnSecureNode {
         "POST sql {\"statement\": \"%s\", \"snapshot\": true, \"cursor\": \"%s\"}"
             .formatted(select, cursors.getFirst());
     Node.await().until(() -> node.send("boss", next).body().contains("SNAPSHOT_ENDED"));
+  }
+
+  @Test
+  void aSumReadsASnapshotUnlessItsCallerDeclines() {
+    var kv = KvGrpc.newBlockingStub(node.as("boss"));
+    var sum =
+        SqlRequest.newBuilder().setStatement("SELECT SUM(n) FROM default WHERE key LIKE 'sum/%'");
+
+    assertThat(kv.sql(sum.build()).getSnapshot()).isTrue();
+    assertThat(kv.sql(sum.setSnapshot(false).build()).getSnapshot()).isFalse();
   }
 
   @Test

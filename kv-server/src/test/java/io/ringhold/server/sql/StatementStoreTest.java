@@ -2,20 +2,26 @@ package io.ringhold.server.sql;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import io.ringhold.ring.Sharding;
 import io.ringhold.server.access.Identity;
 import io.ringhold.server.edge.NodeWithoutShards;
+import io.ringhold.server.failure.Errors;
 import io.ringhold.server.failure.Failure;
 import io.ringhold.server.request.Caller;
 import io.ringhold.server.request.LockedShards;
 import io.ringhold.server.request.LongDeadlineContext;
 import io.ringhold.server.request.ShortDeadlineContext;
+import io.ringhold.server.transaction.SnapshotToken;
 import io.ringhold.sql.SqlStore;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 @Tag("slow")
 class StatementStoreTest {
@@ -39,6 +45,22 @@ class StatementStoreTest {
                 assertThat(why.facts().retryAfter()).isNotNull();
               });
     }
+  }
+
+  /// This node is "a", and has no pins. No other node answers.
+  @ParameterizedTest
+  @CsvSource({"a, has ended", "b, does not answer"})
+  void aSnapshotIsLostWithItsPinsOrTheirNode(String node, String cause, @TempDir Path root)
+      throws Exception {
+    var caller = new Caller(Identity.NODE, false, new LongDeadlineContext());
+    var store = new StatementStore(new LockedShards(true).requests(root), caller, "");
+    store.readSnapshot(new SnapshotToken("pin", Sharding.equal(2), List.of(node, node), 9).text());
+
+    Failure failure = catchThrowableOfType(Failure.class, () -> store.get(LockedShards.HELD));
+
+    assertThat(failure).hasMessageContaining(cause);
+    assertThat(store.releaseSnapshotIfLost(failure)).isTrue();
+    assertThat(store.releaseSnapshotIfLost(Errors.overloaded("busy"))).isFalse();
   }
 
   @Test

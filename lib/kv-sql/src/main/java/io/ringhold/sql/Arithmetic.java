@@ -98,7 +98,7 @@ final class Arithmetic {
       return number;
     }
     throw SqlException.invalid(
-        "arithmetic needs numbers, and found a text. The column value is always a text: write JSON(value) + 1, or count with kv increment. To skip such rows, add a condition like WHERE size >= 0");
+        "arithmetic needs numbers, and found a text. The column value is always a text: write JSON(value) + 1, or count with kv increment. To skip such rows, begin WHERE with a condition like TYPE(size) = 'number'");
   }
 
   static String requireShort(String number) {

@@ -2,22 +2,27 @@ package io.ringhold.sql;
 
 import io.ringhold.bytes.Bytes;
 import java.util.List;
+import java.util.Locale;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /// The syntax tree of an SQL expression. [Row] evaluates it.
 sealed interface Expr {
   Expr TRUE = new Constant(Value.of(true));
+  Expr VALUE_AS_JSON = new Call(Function.JSON, Column.VALUE);
 
   /// Returns the expression and all its subexpressions, from left to right.
   static Stream<Expr> parts(Expr whole) {
-    List<Expr> operands =
-        switch (whole) {
-          case Binary(_, var left, var right) -> List.of(left, right);
-          case Like(var text, var pattern, _) -> List.of(text, pattern);
-          case Call(_, var arguments) -> arguments;
-          case Constant _, Column _, Member _, OfGroup _ -> List.of();
-        };
-    return Stream.concat(Stream.of(whole), operands.stream().flatMap(Expr::parts));
+    return Stream.concat(Stream.of(whole), operands(whole).stream().flatMap(Expr::parts));
+  }
+
+  static List<Expr> operands(Expr whole) {
+    return switch (whole) {
+      case Binary(_, var left, var right) -> List.of(left, right);
+      case Like(var text, var pattern, _) -> List.of(text, pattern);
+      case Call(_, var arguments) -> arguments;
+      case Constant _, Column _, Member _, OfGroup _ -> List.of();
+    };
   }
 
   record Constant(Value value) implements Expr {}
@@ -48,6 +53,16 @@ sealed interface Expr {
     String title() {
       return String.join(".", path);
     }
+
+    List<String> lowerCasePath() {
+      return path.stream().map(name -> name.toLowerCase(Locale.ROOT)).toList();
+    }
+
+    /// Returns the paths of this member and of all objects around it.
+    Stream<List<String>> lowerCasePrefixes() {
+      List<String> whole = lowerCasePath();
+      return IntStream.rangeClosed(1, whole.size()).mapToObj(length -> whole.subList(0, length));
+    }
   }
 
   record Binary(Operator operator, Expr left, Expr right) implements Expr {}
@@ -73,6 +88,8 @@ sealed interface Expr {
     LENGTH,
     LOWER,
     UPPER,
-    JSON
+    JSON,
+    TYPE,
+    OPTIONAL
   }
 }

@@ -1,11 +1,10 @@
 package io.ringhold.sql;
 
 import io.ringhold.bytes.Bytes;
-import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
-import java.util.stream.IntStream;
+import java.util.Set;
 import java.util.stream.Stream;
 import net.sf.jsqlparser.expression.BinaryExpression;
 import net.sf.jsqlparser.expression.BooleanValue;
@@ -39,49 +38,69 @@ final class ExpressionTranslator {
 
   private static final int BYTES_PER_NODE = 100;
 
+  private static final Expr ZERO = new Expr.Constant(new Value.Int(0));
+  private static final Set<Expr.Function> TESTS =
+      Set.of(Expr.Function.AND, Expr.Function.OR, Expr.Function.NOT, Expr.Function.IS_NULL);
+
   private final long nowMs;
   private final List<Value> parameters;
-  private String keyspace = "";
+  private final Names names;
+  private Names.Scope scope = Names.Scope.ROW;
   private int nodes;
   private int depth;
   private int firstAggregate;
   private @Nullable List<Aggregate> aggregates;
-  private List<String> titles = List.of();
-  private List<Expression> titled = List.of();
 
-  ExpressionTranslator(long nowMs, List<Value> parameters) {
+  ExpressionTranslator(long nowMs, List<Value> parameters, Names names) {
     this.nowMs = nowMs;
     this.parameters = parameters;
+    this.names = names;
   }
 
-  /// Allows aggregates in the expressions translated next, and returns the list that collects them.
+  /// Allows aggregates in the expressions translated next, and adds them to `collected`.
   /// `firstIndex` is the first aggregate's position among a group's columns.
-  List<Aggregate> allowAggregates(int firstIndex) {
+  void allowAggregates(List<Aggregate> collected, int firstIndex) {
+    aggregates = collected;
     firstAggregate = firstIndex;
-    aggregates = new ArrayList<>();
-    return aggregates;
   }
 
-  /// Lets the expressions translated next, as in ORDER BY, name a selected column by its alias.
-  void allowTitles(List<String> titles, List<Expression> titled) {
-    this.titles = titles;
-    this.titled = titled;
+  void forbidAggregates() {
+    aggregates = null;
   }
 
-  void inKeyspace(String name) {
-    keyspace = name;
+  List<Expr> ofAll(List<? extends Expression> all, Names.Scope within) {
+    return all.stream().map(one -> of(one, within)).toList();
   }
 
-  List<Expr> ofAll(List<? extends Expression> all) {
-    return all.stream().map(this::of).toList();
+  Expr of(Expression expression, Names.Scope within) {
+    Names.Scope outer = scope;
+    scope = within;
+    Expr translated = of(expression);
+    scope = outer;
+    return translated;
   }
 
-  Expr of(Expression expression) {
+  /// Translates an expression that decides. Any but a test stands for `expression <> 0`. So a text
+  /// is NULL there, and `NOT active` does not hold for the text `'true'`.
+  Expr condition(Expression expression, Names.Scope within) {
+    Expr translated = of(expression, within);
+    boolean isTest =
+        switch (translated) {
+          case Expr.Like _, Expr.Constant(Value.Bool _) -> true;
+          case Expr.Binary binary -> binary.operator().isComparison();
+          case Expr.Call call -> TESTS.contains(call.function());
+          default -> false;
+        };
+    return isTest ? translated : binary(Operator.UNEQUAL, translated, ZERO);
+  }
+
+  private Expr of(Expression expression) {
     if (++nodes > NODES_MAX || ++depth > DEPTH_MAX) {
       throw tooLarge();
     }
+    Precedence.requireStandard(expression);
     Expr translated = translate(expression);
-    // IN and titles repeat an expression, so long texts count as many nodes.
+    // IN and aliases repeat an expression, so long texts count as many nodes.
     nodes +=
         switch (translated) {
           case Expr.Constant _ when expression instanceof Concat -> 0; // its parts have counted
@@ -112,24 +131,18 @@ final class ExpressionTranslator {
                   Bytes.wrap(
                       HexFormat.of()
                           .parseHex(Tokenizer.unquoted(hex.toString().strip().substring(1))))));
-      case Column column ->
-          indexOf(titles, column) < 0
-              ? column(column)
-              : withoutTitles(titled.get(indexOf(titles, column)));
+      case Column column -> names.resolve(path(column), scope);
       case ParenthesedExpressionList<?> list when list.size() == 1 -> of(list.getFirst());
       case SignedExpression signed ->
           binary(
               signed.getSign() == '-' ? Operator.MINUS : Operator.PLUS,
-              new Expr.Constant(new Value.Int(0)),
+              ZERO,
               of(signed.getExpression()));
-      case NotExpression not -> negated(true, of(not.getExpression()));
+      case NotExpression not -> negated(true, condition(not.getExpression(), scope));
       case IsNullExpression is ->
           negated(is.isNot(), new Expr.Call(Expr.Function.IS_NULL, of(is.getLeftExpression())));
-      case AndExpression and ->
-          new Expr.Call(
-              Expr.Function.AND, of(and.getLeftExpression()), of(and.getRightExpression()));
-      case OrExpression or ->
-          new Expr.Call(Expr.Function.OR, of(or.getLeftExpression()), of(or.getRightExpression()));
+      case AndExpression and -> logical(Expr.Function.AND, and);
+      case OrExpression or -> logical(Expr.Function.OR, or);
       case Between between -> negated(between.isNot(), between(between));
       case InExpression in -> negated(in.isNot(), in(in));
       case LikeExpression like -> negated(like.isNot(), like(like));
@@ -144,6 +157,13 @@ final class ExpressionTranslator {
   private static Expr number(String sign, Expression digits) {
     String json = sign + digits.toString().replaceFirst("^0+(?=\\d)", "");
     return new Expr.Constant(Value.ofNumber(Arithmetic.requireShort(json)));
+  }
+
+  private Expr logical(Expr.Function function, BinaryExpression both) {
+    return new Expr.Call(
+        function,
+        condition(both.getLeftExpression(), scope),
+        condition(both.getRightExpression(), scope));
   }
 
   private Expr between(Between between) {
@@ -210,25 +230,14 @@ final class ExpressionTranslator {
     return not ? new Expr.Call(Expr.Function.NOT, expression) : expression;
   }
 
-  private Expr column(Column column) {
+  /// Returns the parts of a name between its dots.
+  static List<String> path(Column column) {
     List<String> path =
         Stream.of(column.toString().split("\"\\.\"", -1)).map(ExpressionTranslator::plain).toList();
     if (path.size() > PATH_MAX) {
       throw tooLarge();
     }
-    String first = path.getFirst().toUpperCase(Locale.ROOT);
-    if (path.size() > 1) {
-      if (!first.equals("VALUE") && first.equalsIgnoreCase(keyspace)) {
-        throw SqlException.invalid(
-            "leave the keyspace out of %1$s. If it is a member's name, write value.%1$s"
-                .formatted(plain(column)));
-      }
-      return new Expr.Member(first.equals("VALUE") ? path.subList(1, path.size()) : path);
-    }
-    return switch (first) {
-      case "KEY", "VALUE", "VERSION", "EXPIRES_AT" -> Expr.Column.valueOf(first);
-      default -> new Expr.Member(path);
-    };
+    return path;
   }
 
   private Expr function(Function call) {
@@ -244,12 +253,13 @@ final class ExpressionTranslator {
     }
     String name = plain(call.getName()).toUpperCase(Locale.ROOT);
     if (name.equals("COALESCE") && !arguments.isEmpty()) {
-      return new Expr.Call(Expr.Function.COALESCE, ofAll(arguments));
+      return new Expr.Call(Expr.Function.COALESCE, ofAll(arguments, scope));
     }
     return switch (name + "/" + arguments.size()) {
       case "NOW/0" -> new Expr.Constant(new Value.Int(nowMs));
-      case "LENGTH/1", "LOWER/1", "UPPER/1", "JSON/1" ->
-          new Expr.Call(Expr.Function.valueOf(name), ofAll(arguments));
+      case "LENGTH/1", "LOWER/1", "UPPER/1", "JSON/1", "TYPE/1" ->
+          new Expr.Call(Expr.Function.valueOf(name), ofAll(arguments, scope));
+      case "OPTIONAL/1" -> optional(arguments.getFirst());
       case "COUNT/1", "SUM/1", "MIN/1", "MAX/1" ->
           aggregate(Aggregate.Kind.valueOf(name), arguments.getFirst());
       case "AVG/1" -> {
@@ -262,9 +272,16 @@ final class ExpressionTranslator {
       }
       default ->
           throw SqlException.invalid(
-              "%s is not supported. There are NOW(), COALESCE(a, b, ...), and with one argument COUNT, SUM, AVG, MIN, MAX, LENGTH, LOWER, UPPER and JSON"
+              "%s is not supported. There are NOW(), COALESCE(a, b, ...), and with one argument COUNT, SUM, AVG, MIN, MAX, LENGTH, LOWER, UPPER, JSON, TYPE and OPTIONAL"
                   .formatted(plain(call)));
     };
+  }
+
+  private Expr optional(Expression argument) {
+    if (of(argument, onRow()) instanceof Expr.Member member) {
+      return new Expr.Call(Expr.Function.OPTIONAL, member);
+    }
+    throw SqlException.invalid("OPTIONAL takes the name of a member, as in OPTIONAL(email)");
   }
 
   private Expr aggregate(Aggregate.Kind kind, Expression argument) {
@@ -279,25 +296,14 @@ final class ExpressionTranslator {
             kind,
             kind == Aggregate.Kind.COUNT && argument instanceof AllColumns
                 ? Expr.TRUE
-                : withoutTitles(argument)));
+                : of(argument, onRow())));
     aggregates = all;
     return new Expr.OfGroup(firstAggregate + all.size() - 1);
   }
 
-  private Expr withoutTitles(Expression expression) {
-    List<String> allowed = titles;
-    titles = List.of();
-    Expr translated = of(expression);
-    titles = allowed;
-    return translated;
-  }
-
-  static int indexOf(List<String> titles, Expression name) {
-    String wanted = name instanceof Column ? plain(name) : null;
-    return IntStream.range(0, titles.size())
-        .filter(i -> titles.get(i).equalsIgnoreCase(wanted))
-        .findFirst()
-        .orElse(-1);
+  /// Returns the scope for a part of the current expression that is computed on a stored row.
+  private Names.Scope onRow() {
+    return scope == Names.Scope.RESULT ? Names.Scope.ROW : scope;
   }
 
   static List<? extends Expression> list(Expression expression) {

@@ -8,7 +8,7 @@ import java.util.TreeMap;
 final class GroupAccumulator {
   private final Statement.Grouping grouping;
   private final int width;
-  private final TreeMap<List<Value>, List<Value>> groups = new TreeMap<>(this::compare);
+  private final TreeMap<List<SortKey>, List<Value>> groups = new TreeMap<>(SortKey::compare);
   private long bytes;
 
   GroupAccumulator(Statement.Grouping grouping, Cursor cursor) {
@@ -20,22 +20,18 @@ final class GroupAccumulator {
     }
   }
 
-  private int compare(List<Value> one, List<Value> other) {
-    int order = 0;
-    for (int i = 0; order == 0 && i < width; i++) {
-      order = Value.compare(one.get(i), other.get(i));
-    }
-    return order;
+  private List<SortKey> keyOf(List<Value> group) {
+    return group.subList(0, width).stream().map(SortKey::ofGroup).toList();
   }
 
   private void keep(List<Value> group) {
-    groups.put(group, group);
+    groups.put(keyOf(group), group);
     bytes += CallBudget.bytes(group);
     CallBudget.requireRoom(groups.size(), bytes);
   }
 
   private List<Value> group(List<Value> by) {
-    List<Value> group = groups.get(by);
+    List<Value> group = groups.get(keyOf(by));
     if (group == null) {
       group = new ArrayList<>(by);
       group.addAll(grouping.aggregates().stream().map(Aggregate::ofNoRows).toList());

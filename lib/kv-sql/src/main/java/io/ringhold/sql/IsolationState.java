@@ -4,11 +4,12 @@ import io.ringhold.bytes.Bytes;
 import java.util.List;
 
 /// The part of an SQL [Cursor] that keeps a statement isolated across calls: its snapshot, the keys
-/// matched for an atomic write, or why it writes row by row. Older nodes neither write nor read it.
+/// matched for an atomic write, or why it writes row by row.
 sealed interface IsolationState {
   record Nothing() implements IsolationState {}
 
-  record Snapshot(String text) implements IsolationState {}
+  /// @param restarts how often the statement has begun again, because it had lost a snapshot
+  record Snapshot(String text, int restarts) implements IsolationState {}
 
   /// The keys of the rows that have matched so far, none of which is written yet. The rows are read
   /// and checked again before the write, so a forged key changes no row that does not match.
@@ -24,6 +25,10 @@ sealed interface IsolationState {
       return keys.stream().mapToLong(Bytes::length).sum() <= KEY_BYTES_MAX;
     }
   }
+
+  /// The statement will write row by row from the cursor's position. First it reads the rest of its
+  /// rows, from `next` on, because any of them can show that it has a mistake.
+  record Checking(Bytes next, NonAtomicReason why) implements IsolationState {}
 
   record RowByRow(NonAtomicReason why) implements IsolationState {}
 }

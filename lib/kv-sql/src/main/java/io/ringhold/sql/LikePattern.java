@@ -1,5 +1,7 @@
 package io.ringhold.sql;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 import io.ringhold.bytes.Bytes;
 import java.io.ByteArrayOutputStream;
 import java.util.stream.IntStream;
@@ -39,6 +41,22 @@ final class LikePattern {
     parts[count] = END;
   }
 
+  /// Returns a pattern that has no ESCAPE as its author may have meant it: `_` stands for itself,
+  /// and so does `\_`, as in other databases.
+  static LikePattern withLiteralUnderscores(Bytes pattern) {
+    String escaped =
+        new String(pattern.array(), ISO_8859_1)
+            .replace("\\_", "_")
+            .replace("!", "!!")
+            .replace("_", "!_");
+    return new LikePattern(Bytes.wrap(escaped.getBytes(ISO_8859_1)), Bytes.utf8("!"));
+  }
+
+  /// Whether the pattern has a `_` that is not escaped.
+  boolean hasAnyCharacter() {
+    return IntStream.of(parts).anyMatch(part -> part == ANY_CHARACTER);
+  }
+
   /// Returns the literal prefix with which every matching text begins.
   Bytes prefix() {
     var prefix = new ByteArrayOutputStream();
@@ -46,10 +64,13 @@ final class LikePattern {
     return Bytes.wrap(prefix.toByteArray());
   }
 
-  boolean matches(Bytes text) {
+  void requireShort() {
     if (parts.length - 1 > BYTES_MAX) {
       throw SqlException.limit("a pattern of LIKE can have at most %d bytes".formatted(BYTES_MAX));
     }
+  }
+
+  boolean matches(Bytes text) {
     int inPattern = 0;
     int afterPercent = -1;
     int triedFrom = 0;

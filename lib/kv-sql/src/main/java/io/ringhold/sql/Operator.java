@@ -52,12 +52,12 @@ enum Operator {
       return new Value.Null();
     }
     return switch (this) {
-      case EQUAL -> Value.of(Value.compare(a, b) == 0);
-      case UNEQUAL -> Value.of(Value.compare(a, b) != 0);
-      case LESS -> ordered(a, b, order -> order < 0);
-      case AT_MOST -> ordered(a, b, order -> order <= 0);
-      case GREATER -> ordered(a, b, order -> order > 0);
-      case AT_LEAST -> ordered(a, b, order -> order >= 0);
+      case EQUAL -> compare(a, b, order -> order == 0);
+      case UNEQUAL -> compare(a, b, order -> order != 0);
+      case LESS -> compare(a, b, order -> order < 0);
+      case AT_MOST -> compare(a, b, order -> order <= 0);
+      case GREATER -> compare(a, b, order -> order > 0);
+      case AT_LEAST -> compare(a, b, order -> order >= 0);
       case PLUS -> compute(a, b, Arithmetic::plus);
       case MINUS -> compute(a, b, Arithmetic::minus);
       case TIMES -> compute(a, b, Arithmetic::times);
@@ -67,10 +67,10 @@ enum Operator {
     };
   }
 
-  /// Evaluates `<`, `<=`, `>` or `>=`, but gives SQL NULL if only one operand is a number.
-  /// Otherwise `DELETE ... WHERE age < '18'` would delete every row with a numeric age.
-  private static Value ordered(Value a, Value b, IntPredicate holds) {
-    return a.isNumber() == b.isNumber()
+  /// Evaluates a comparison, but gives SQL NULL if the types differ. Otherwise `DELETE ... WHERE
+  /// age <> '18'` would delete every row with a numeric age, and so would `NOT age = '18'`.
+  private static Value compare(Value a, Value b, IntPredicate holds) {
+    return SortKey.Rank.of(a) == SortKey.Rank.of(b)
         ? Value.of(holds.test(Value.compare(a, b)))
         : new Value.Null();
   }

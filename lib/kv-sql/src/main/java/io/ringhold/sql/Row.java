@@ -6,7 +6,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -15,19 +14,16 @@ final class Row {
   private final SqlStore.@Nullable Entry entry;
   private final List<Value> group;
   private final CallBudget budget;
-  private final Consumer<Expr.Binary> onMixedTypes;
+  private final List<Mistake> doubts = new ArrayList<>();
   private @Nullable Map<String, JsonText> members;
 
-  /// Creates the row of a stored entry. `onMixedTypes` gets each comparison of text with a number.
-  Row(SqlStore.Entry entry, CallBudget budget, Consumer<Expr.Binary> onMixedTypes) {
-    this.onMixedTypes = onMixedTypes;
+  Row(SqlStore.Entry entry, CallBudget budget) {
     this.entry = entry;
     this.group = List.of();
     this.budget = budget;
   }
 
-  Row(List<Value> group, CallBudget budget, Consumer<Expr.Binary> onMixedTypes) {
-    this.onMixedTypes = onMixedTypes;
+  Row(List<Value> group, CallBudget budget) {
     this.entry = null;
     this.group = group;
     this.budget = budget;
@@ -38,6 +34,11 @@ final class Row {
       throw SqlException.invalid("VALUES cannot use columns. Put a text in single quotes: 'text'");
     }
     return entry;
+  }
+
+  /// Returns the mistakes on which a value that was computed for this row may depend.
+  List<Mistake> doubts() {
+    return doubts;
   }
 
   List<Value> compute(List<Expr> expressions) {
@@ -59,8 +60,7 @@ final class Row {
       case Expr.Member(var path) ->
           member(path) instanceof JsonText found ? Value.of(found) : new Value.Null();
       case Expr.Binary binary -> binary(binary);
-      case Expr.Like(var text, var pattern, var escape) ->
-          like(compute(text), compute(pattern), escape);
+      case Expr.Like like -> like(like);
       case Expr.Call(var function, var arguments) -> call(function, arguments);
       case Expr.OfGroup(var index) -> group.get(index);
     };
@@ -69,18 +69,43 @@ final class Row {
   private Value binary(Expr.Binary binary) {
     Value left = compute(binary.left());
     Value right = compute(binary.right());
-    if (left.isNumber() != right.isNumber()
-        && !(left instanceof Value.Null || right instanceof Value.Null)
-        && binary.operator().isComparison()) {
-      onMixedTypes.accept(binary);
+    if (!binary.operator().isComparison()
+        || left instanceof Value.Null
+        || right instanceof Value.Null) {
+      return binary.operator().apply(left, right);
     }
-    return binary.operator().apply(left, right);
+    Value result =
+        binary
+            .operator()
+            .apply(comparable(binary.left(), left, right), comparable(binary.right(), right, left));
+    if (result instanceof Value.Null) {
+      doubts.add(Mistake.MixedTypes.in(binary));
+    }
+    return result;
   }
 
-  private static Value like(Value text, Value pattern, Bytes escape) {
-    return text instanceof Value.Null || pattern instanceof Value.Null
-        ? new Value.Null()
-        : Value.of(new LikePattern(pattern.bytes(), escape).matches(text.bytes()));
+  /// The column `value` is a text whatever it holds. Against an array or object it counts as JSON.
+  private static Value comparable(Expr operand, Value value, Value other) {
+    return operand == Expr.Column.VALUE && other instanceof Value.Json
+        ? JsonText.tryParse(value.bytes()).map(Value::of).orElse(value)
+        : value;
+  }
+
+  private Value like(Expr.Like like) {
+    Value text = compute(like.text());
+    Value pattern = compute(like.pattern());
+    if (text instanceof Value.Null || pattern instanceof Value.Null) {
+      return new Value.Null();
+    }
+    var written = new LikePattern(pattern.bytes(), like.escape());
+    written.requireShort();
+    boolean matches = written.matches(text.bytes());
+    if (like.escape().length() == 0
+        && written.hasAnyCharacter()
+        && matches != LikePattern.withLiteralUnderscores(pattern.bytes()).matches(text.bytes())) {
+      doubts.add(new Mistake.Wildcard(like.pattern()));
+    }
+    return Value.of(matches);
   }
 
   private Value column(Expr.Column column) {
@@ -94,12 +119,12 @@ final class Row {
     };
   }
 
-  /// Whether the row has the member, even as `null`, or its JSON is too large to inspect.
-  boolean mayHave(Expr.Member member) {
+  /// Whether the row has the member, even as `null`. False if its JSON is too large to inspect.
+  boolean has(Expr.Member member) {
     try {
       return member(member.path()) != null;
     } catch (JsonText.InvalidException _) {
-      return true;
+      return false;
     }
   }
 
@@ -107,17 +132,38 @@ final class Row {
   /// member `key` that only repeats the row's key does not count.
   boolean hasMemberHiddenBy(Expr.Column column) {
     try {
-      return containsInQuotes(column.title())
+      return mayHaveName(column.title())
           && member(List.of(column.title())) instanceof JsonText found
-          && !(column == Expr.Column.KEY
-              && found.kind() == JsonText.Kind.STRING
-              && found.string().equals(entry().key().text()));
+          && !(column == Expr.Column.KEY && repeatsKey(found));
     } catch (JsonText.InvalidException _) {
-      return false;
+      return containsInQuotes(column.title()); // The JSON is too large to tell for sure.
     }
   }
 
-  /// Whether the raw value has the name in double quotes, ignoring case. It saves parsing the JSON.
+  private boolean repeatsKey(JsonText member) {
+    Bytes text =
+        member.kind() == JsonText.Kind.STRING ? Bytes.utf8(member.string()) : member.bytes();
+    return text.equals(Value.ofKey(entry().key()).bytes());
+  }
+
+  /// Whether the raw value has the name, or an escape that may spell it. It saves parsing the JSON.
+  private boolean mayHaveName(String lowerCaseName) {
+    byte[] value = entry().value().array();
+    for (int at = 0; at + 4 < value.length; at++) {
+      // The escapes of ASCII letters are those from 0041 to 007a.
+      if (value[at] == '\\'
+          && value[at + 1] == 'u'
+          && value[at + 2] == '0'
+          && value[at + 3] == '0'
+          && value[at + 4] >= '4'
+          && value[at + 4] <= '7') {
+        return true;
+      }
+    }
+    return containsInQuotes(lowerCaseName);
+  }
+
+  /// Whether the raw value has the name in double quotes, ignoring case.
   private boolean containsInQuotes(String lowerCaseName) {
     byte[] value = entry().value().array();
     int length = lowerCaseName.length();
@@ -179,17 +225,33 @@ final class Row {
       case LOWER -> ofText(first, text -> text.toLowerCase(Locale.ROOT));
       case UPPER -> ofText(first, text -> text.toUpperCase(Locale.ROOT));
       case JSON -> unlessNull(first, value -> Value.of(JsonText.parse(value.bytes())));
+      case TYPE -> Value.of(type(compute(first)));
+      case OPTIONAL -> compute(first);
     };
   }
 
-  /// Evaluates OR if `deciding` is true, else AND. An operand equal to it decides, despite NULLs.
+  private static String type(Value value) {
+    return switch (value) {
+      case Value.Null _ -> "null";
+      case Value.Bool _ -> "boolean";
+      case Value.Int _, Value.Decimal _ -> "number";
+      case Value.Text _ -> "text";
+      case Value.Json(var json) -> json.kind() == JsonText.Kind.ARRAY ? "array" : "object";
+    };
+  }
+
+  /// Evaluates OR if `deciding` is true, else AND. An operand equal to it decides, despite NULLs,
+  /// and so the doubts about the operands before it do not matter.
   private Value decidedBy(boolean deciding, List<Expr> operands) {
     Value result = Value.of(!deciding);
+    int doubtsBefore = doubts.size();
     for (Expr operand : operands) {
+      int doubtsOfOthers = doubts.size();
       Value value = compute(operand);
       if (value instanceof Value.Null) {
         result = value;
       } else if (value.isTrue() == deciding) {
+        doubts.subList(doubtsBefore, doubtsOfOthers).clear();
         return Value.of(deciding);
       }
     }

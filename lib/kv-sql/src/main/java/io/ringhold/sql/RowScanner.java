@@ -13,7 +13,7 @@ final class RowScanner {
   private final Expr where;
   private final boolean reverse;
   private final CallBudget budget;
-  private final RowNotices notices;
+  private final MistakeDetector mistakes;
   private final Deque<KeyRange> ranges;
   private final Deque<SqlStore.Entry> page = new ArrayDeque<>();
   private SqlStore.@Nullable Pages pages;
@@ -28,13 +28,13 @@ final class RowScanner {
       boolean reverse,
       Bytes position,
       CallBudget budget,
-      RowNotices notices) {
+      MistakeDetector mistakes) {
     this.store = store;
     this.where = where;
     this.reverse = reverse;
     this.position = position;
     this.budget = budget;
-    this.notices = notices;
+    this.mistakes = mistakes;
     List<KeyRange> rest =
         KeyRanges.intersection(
             KeyRanges.of(where),
@@ -57,18 +57,14 @@ final class RowScanner {
       budget.count(entry);
       lastKey = entry.key();
       advanceTo(reverse ? entry.key() : entry.key().next());
-      Row row = row(entry);
+      var row = new Row(entry, budget);
       boolean matches = row.compute(where).isTrue();
-      notices.lookIn(row, matches);
+      mistakes.lookIn(row, matches);
       if (matches) {
         return row;
       }
     }
     return null;
-  }
-
-  Row row(SqlStore.Entry entry) {
-    return new Row(entry, budget, notices::comparedMixedTypes);
   }
 
   private void fetch() throws InterruptedException {
@@ -104,7 +100,11 @@ final class RowScanner {
     return ranges.isEmpty() && page.isEmpty();
   }
 
+  Bytes position() {
+    return position;
+  }
+
   Cursor cursor(long returned, List<List<Value>> kept) {
-    return new Cursor(position, returned, kept, notices.undecided(), new IsolationState.Nothing());
+    return new Cursor(position, returned, kept, mistakes.suspected(), new IsolationState.Nothing());
   }
 }

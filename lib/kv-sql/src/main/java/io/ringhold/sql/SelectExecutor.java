@@ -5,11 +5,11 @@ import java.util.List;
 
 /// Runs one call of a SELECT: it streams, sorts or groups the matching rows.
 record SelectExecutor(
-    Statement.Select select, Cursor cursor, CallBudget budget, RowNotices notices) {
+    Statement.Select select, Cursor cursor, CallBudget budget, MistakeDetector mistakes) {
   CallResult run(SqlStore store) throws InterruptedException {
     var scanner =
         new RowScanner(
-            store, select.where(), select.isReverse(), cursor.position(), budget, notices);
+            store, select.where(), select.isReverse(), cursor.position(), budget, mistakes);
     if (select.streams()) {
       return stream(scanner);
     }
@@ -27,6 +27,7 @@ record SelectExecutor(
             || (rows.size() < CallBudget.PAGE_ROWS && bytes < CallBudget.PAGE_BYTES))
         && scanner.next() instanceof Row row) {
       rows.add(row.compute(select.columns()));
+      mistakes.recordDoubts(row);
       bytes += CallBudget.bytes(rows.getLast());
     }
     return scanner.isAtEnd() || rows.size() >= wanted
@@ -40,6 +41,7 @@ record SelectExecutor(
     sorted.restore(cursor);
     while (scanner.next() instanceof Row row) {
       sorted.add(row);
+      mistakes.recordDoubts(row);
     }
     return scanner.isAtEnd() ? complete(sorted.selected()) : unfinished(scanner, sorted.kept());
   }
@@ -49,15 +51,19 @@ record SelectExecutor(
     var groups = new GroupAccumulator(grouping, cursor);
     while (scanner.next() instanceof Row row) {
       groups.add(row);
+      mistakes.recordDoubts(row);
     }
     if (!scanner.isAtEnd()) {
       return unfinished(scanner, groups.rows());
     }
     var sorted = new SortedRows(select);
-    groups.rows().stream()
-        .map(group -> new Row(group, budget, notices::comparedMixedTypes))
-        .filter(group -> group.compute(grouping.having()).isTrue())
-        .forEach(sorted::add);
+    for (List<Value> values : groups.rows()) {
+      var group = new Row(values, budget);
+      if (group.compute(grouping.having()).isTrue()) {
+        sorted.add(group);
+      }
+      mistakes.recordDoubts(group);
+    }
     return complete(sorted.selected());
   }
 

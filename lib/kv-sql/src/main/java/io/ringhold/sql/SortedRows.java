@@ -7,12 +7,14 @@ import java.util.stream.Stream;
 
 /// Keeps the top rows of a SELECT by its ORDER BY and LIMIT. The sort is stable.
 final class SortedRows {
+  private record Kept(List<SortKey> order, List<Value> values) {}
+
   private final Statement.Select select;
 
   /// The expressions whose values each row keeps: those of ORDER BY, then the selected columns.
   private final List<Expr> columns;
 
-  private final List<List<Value>> rows = new ArrayList<>();
+  private final List<Kept> rows = new ArrayList<>();
   private long bytes;
 
   SortedRows(Statement.Select select) {
@@ -30,22 +32,24 @@ final class SortedRows {
     insert(row.compute(columns));
   }
 
-  private void insert(List<Value> row) {
+  private void insert(List<Value> values) {
+    var row =
+        new Kept(values.stream().limit(select.order().size()).map(SortKey::of).toList(), values);
     rows.add(
         -1
             - Collections.binarySearch(
                 rows, row, (kept, added) -> compare(kept, added) > 0 ? 1 : -1),
         row);
-    bytes += CallBudget.bytes(row);
+    bytes += CallBudget.bytes(values);
     if (rows.size() > select.limit()) {
-      bytes -= CallBudget.bytes(rows.removeLast());
+      bytes -= CallBudget.bytes(rows.removeLast().values());
     }
     CallBudget.requireRoom(rows.size(), bytes);
   }
 
-  private int compare(List<Value> one, List<Value> other) {
+  private int compare(Kept one, Kept other) {
     for (int i = 0; i < select.order().size(); i++) {
-      int order = Value.compare(one.get(i), other.get(i));
+      int order = one.order().get(i).compareTo(other.order().get(i));
       if (order != 0) {
         return select.order().get(i).descending() ? -order : order;
       }
@@ -54,10 +58,10 @@ final class SortedRows {
   }
 
   List<List<Value>> kept() {
-    return rows;
+    return rows.stream().map(Kept::values).toList();
   }
 
   List<List<Value>> selected() {
-    return rows.stream().map(row -> row.subList(select.order().size(), row.size())).toList();
+    return kept().stream().map(row -> row.subList(select.order().size(), row.size())).toList();
   }
 }

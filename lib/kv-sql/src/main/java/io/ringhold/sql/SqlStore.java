@@ -37,6 +37,17 @@ public interface SqlStore {
 
   Pages scan(KeyRange range, boolean reverse) throws InterruptedException;
 
+  /// Whether a statement that does not ask for a snapshot can be given one.
+  default boolean hasSnapshots() throws InterruptedException {
+    return false;
+  }
+
+  /// Whether a failure of a read means that the snapshot cannot be read any more, while a new one
+  /// could. If so, it also releases what is left of the snapshot.
+  default boolean releaseSnapshotIfLost(RuntimeException failure) {
+    return false;
+  }
+
   /// Makes [#get] and [#scan] read one snapshot from now on.
   ///
   /// @param snapshot from [#snapshot] of an earlier call; empty for a new one

@@ -1,12 +1,24 @@
 package io.ringhold.sql;
 
+import io.ringhold.bytes.KeyRange;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /// The syntax tree of an SQL statement.
 sealed interface Statement {
   String keyspace();
+
+  /// Returns the condition of WHERE, if the statement reads rows.
+  default Optional<Expr> condition() {
+    return switch (this) {
+      case Select select -> Optional.of(select.where());
+      case Update update -> Optional.of(update.where());
+      case Delete delete -> Optional.of(delete.where());
+      case Insert _, Explain _ -> Optional.empty();
+    };
+  }
 
   /// @param grouping if there is one, `columns` and `order` are computed for groups
   record Select(
@@ -21,6 +33,13 @@ sealed interface Statement {
     /// Whether rows can be sent in scan order: no grouping, and any ORDER BY begins with the key.
     boolean streams() {
       return grouping == null && (order.isEmpty() || order.getFirst().by() == Expr.Column.KEY);
+    }
+
+    /// Whether the result relates several keys to each other, and so should show one state.
+    boolean needsSnapshot() {
+      List<KeyRange> ranges = KeyRanges.of(where);
+      return (grouping != null || !order.isEmpty())
+          && (ranges.size() > 1 || !ranges.stream().allMatch(KeyRanges::isOneKey));
     }
 
     boolean isReverse() {

@@ -27,9 +27,9 @@ final class Tokenizer {
           (?<space> [\\s\\h\\x{feff}]+ | --[^\\n]* | ;(?=(?:[\\s\\h]++|--[^\\n]*+)*+\\z) )
           | (?<text> (?:'[^']*+')++ )
           | [xX]'(?:\\p{XDigit}{2})*+'
-          | "[^"\\\\\\r\\n]+"
+          | "[^"\\\\\\r\\n]++"(?!")
           | (?<word> [\\p{L}_][\\p{L}\\d_]* )
-          | \\d+(?:\\.\\d+)?(?:[eE][-+]?\\d+)?
+          | \\d++(?:\\.\\d++)?+(?:[eE][-+]?\\d++)?+(?![\\p{L}_])
           | \\?(?!\\d)
           | <= | >= | <> | != | \\|\\| | [-+*/%=<>(),.]
           """,
@@ -50,6 +50,7 @@ final class Tokenizer {
     Matcher token = TOKEN.matcher(statement);
     int depth = 0;
     int parameters = 0;
+    String previous = "";
     for (int at = 0; at < statement.length(); at = token.end()) {
       if (!token.region(at, statement.length()).lookingAt()) {
         throw unexpected(statement, at);
@@ -62,6 +63,10 @@ final class Tokenizer {
       if (token.group("text") != null && endsWithEscape(tokens)) {
         tokens.set(tokens.size() - 1, "ESCAPE");
         text = text.equals("'\\'") ? BACKSLASH : text;
+      }
+      if (token.group("space") == null) {
+        requireNoAll(previous, text, tokens);
+        previous = text;
       }
       if (token.group("word") != null) {
         tokens.add(word(text, tokens));
@@ -84,7 +89,33 @@ final class Tokenizer {
   private static boolean endsWithEscape(List<String> tokens) {
     return tokens.size() > 1
         && tokens.getLast().equalsIgnoreCase("\"escape\"")
-        && tokens.get(tokens.size() - 2).matches("(?s).*['\")\\d]|NULL");
+        && endsOperand(tokens.get(tokens.size() - 2));
+  }
+
+  private static boolean endsOperand(String token) {
+    return token.matches("(?s).*['\")\\d]|NULL|TRUE|FALSE");
+  }
+
+  /// Refuses `SELECT ALL x` and `SUM(ALL -x)`, which would otherwise read a member named `all`.
+  private static void requireNoAll(String previous, String next, List<String> tokens) {
+    if (previous.equalsIgnoreCase("ALL")
+        && next.matches("(?s)[-+'\"\\p{L}_].*")
+        && !KEYWORD.matcher(next.toUpperCase(Locale.ROOT)).matches()
+        && String.join(" ", tokens.subList(Math.max(0, tokens.size() - 3), tokens.size() - 1))
+            .matches("(?s).*(SELECT|\" \\()")) {
+      throw SqlException.invalid(
+          "ALL is not supported: leave it out. A member of that name needs double quotes here");
+    }
+  }
+
+  /// Returns a name as a statement must write it: in double quotes, unless it is a plain word.
+  static String name(String name) {
+    String quoted = '"' + name + '"';
+    try {
+      return of(name).equals(List.of(quoted)) ? name : quoted;
+    } catch (SqlException _) {
+      return quoted;
+    }
   }
 
   static String unquoted(String literal) {
@@ -101,6 +132,15 @@ final class Tokenizer {
           case "OFFSET" -> "OFFSET is not supported. Continue with WHERE key > 'the last key'";
           case "CASE" ->
               "CASE is not supported. COALESCE replaces NULL, and a comparison counts as 1 or 0";
+          case "ISNULL", "NOTNULL" ->
+              !before.isEmpty() && endsOperand(before.getLast())
+                  ? upper + " is not supported. Write IS NULL or IS NOT NULL"
+                  : null;
+          case "CURRENT_DATE", "CURRENT_TIME", "CURRENT_TIMESTAMP" ->
+              before.isEmpty() || !before.getLast().equals(".")
+                  ? upper
+                      + " is not supported. NOW() gives the milliseconds since 1970. A member of that name needs double quotes"
+                  : null;
           case "SELECT" ->
               before.isEmpty() || before.equals(List.of("EXPLAIN"))
                   ? null
@@ -117,7 +157,13 @@ final class Tokenizer {
     return SqlException.invalid(
         switch (statement.charAt(at)) {
           case ';' -> "send one statement at a time: there is more after the semicolon";
-          case '\'', '"' -> "the quote at character %d is not closed".formatted(at + 1);
+          case '\'' -> "the quote at character %d is not closed".formatted(at + 1);
+          case '"' ->
+              "the name at character %d is not closed, is empty, or contains a double quote, a backslash or a line break"
+                  .formatted(at + 1);
+          case '0', '1', '2', '3', '4', '5', '6', '7', '8', '9' ->
+              "the number at character %d runs into a word. Write a number like 1000, 1.5 or 1e3, and a name that begins with a digit in double quotes"
+                  .formatted(at + 1);
           case '?', '$', ':', '@' ->
               "character %d, '%s', has no meaning here. A parameter is a ? without a name or number, and a text needs single quotes"
                   .formatted(at + 1, statement.charAt(at));

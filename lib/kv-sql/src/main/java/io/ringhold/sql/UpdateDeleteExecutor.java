@@ -5,26 +5,37 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
-import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 
-/// Runs one call of an UPDATE or DELETE. Nothing is written until all rows are found, or until it
-/// is clear that they cannot be one write. A row is changed only if it still has the version that
-/// was read. Otherwise it is read again, so no update is lost.
+/// Runs one call of an UPDATE or DELETE. Nothing is written until all rows have been read and have
+/// shown no mistake. So a statement that cannot be one write reads its rows twice. A row is changed
+/// only if it still has the version that was read. Otherwise it is read again, so no update is
+/// lost.
 record UpdateDeleteExecutor(
-    SqlStore store, RowScanner scanner, Expr where, Function<Row, SqlStore.Change> change) {
+    SqlStore store,
+    CallBudget budget,
+    MistakeDetector mistakes,
+    Expr where,
+    Function<Row, SqlStore.Change> change) {
 
-  CallResult run(IsolationState isolation) throws InterruptedException {
-    return switch (isolation) {
-      case IsolationState.Matches earlier -> collect(earlier);
-      case IsolationState.RowByRow(var why) -> rowByRow(List.of(), why);
+  CallResult run(Cursor cursor) throws InterruptedException {
+    Bytes position = cursor.position();
+    return switch (cursor.isolation()) {
+      case IsolationState.Matches earlier -> collect(scanFrom(position), earlier);
+      case IsolationState.Checking(var next, var why) -> check(scanFrom(next), position, why);
+      case IsolationState.RowByRow(var why) -> rowByRow(scanFrom(position), why);
       // An older node writes as it reads.
-      case IsolationState.Nothing _ -> rowByRow(List.of(), NonAtomicReason.OLD_NODES);
+      case IsolationState.Nothing _ -> rowByRow(scanFrom(position), NonAtomicReason.OLD_NODES);
       case IsolationState.Snapshot _ -> throw Cursor.foreign();
     };
   }
 
-  private CallResult collect(IsolationState.Matches earlier) throws InterruptedException {
+  private RowScanner scanFrom(Bytes position) {
+    return new RowScanner(store, where, false, position, budget, mistakes);
+  }
+
+  private CallResult collect(RowScanner scanner, IsolationState.Matches earlier)
+      throws InterruptedException {
     // This node may not have heard yet what the node of the last call knew.
     boolean hasTransactions = store.hasTransactions() || !earlier.keys().isEmpty();
     List<Bytes> keys = new ArrayList<>(earlier.keys());
@@ -33,7 +44,7 @@ record UpdateDeleteExecutor(
     long bytes = 0;
     Optional<NonAtomicReason> why = Optional.empty();
     while (why.isEmpty() && scanner.next() instanceof Row row) {
-      found.add(change.apply(row));
+      found.add(changeOf(row, false));
       keys.add(row.entry().key());
       bytesRead += row.entry().key().length() + (long) row.entry().value().length();
       bytes += found.getLast().bytes();
@@ -43,19 +54,31 @@ record UpdateDeleteExecutor(
       var matches = new IsolationState.Matches(keys, bytesRead);
       why = whyNotCarried(matches, hasTransactions);
       if (why.isEmpty()) {
-        return new CallResult(
-            List.of(), List.of(), 0, scanner.cursor(0, List.of()).withIsolation(matches));
+        return unfinished(0, scanner.position(), matches);
       }
     }
-    List<SqlStore.Change> before = reread(earlier.keys());
-    if (isTooLarge(before)) {
-      return resumeAt(keys.getFirst(), 0, NonAtomicReason.TOO_LARGE);
+    if (why.isPresent()) {
+      return check(scanner, keys.getFirst(), why.get());
     }
-    List<SqlStore.Change> all = Stream.concat(before.stream(), found.stream()).toList();
-    if (why.isPresent() || isTooLarge(all)) {
-      return rowByRow(all, why.orElse(NonAtomicReason.TOO_LARGE));
+    if (!keys.isEmpty()) {
+      mistakes.requireNone();
     }
-    return atomically(all, keys);
+    return atomically(
+        Stream.concat(reread(earlier.keys()).stream(), found.stream()).toList(), keys);
+  }
+
+  /// Reads the remaining rows of a statement that will write row by row from the key `first` on. It
+  /// computes their changes too, so that a row that cannot be changed fails it before any write.
+  private CallResult check(RowScanner scanner, Bytes first, NonAtomicReason why)
+      throws InterruptedException {
+    while (scanner.next() instanceof Row row) {
+      var _ = changeOf(row, false);
+    }
+    if (!scanner.isAtEnd()) {
+      return unfinished(0, first, new IsolationState.Checking(scanner.position(), why));
+    }
+    mistakes.requireNone();
+    return beginRowByRow(first, why);
   }
 
   private Optional<NonAtomicReason> whyNotCarried(
@@ -75,18 +98,16 @@ record UpdateDeleteExecutor(
   }
 
   /// Writes the changes in `first` atomically. After a conflict it rereads all `keys` and retries.
-  /// If the new changes are too large for that, it returns a cursor to go on row by row.
+  /// If the changes are too large for that, it goes on row by row.
   private CallResult atomically(List<SqlStore.Change> first, List<Bytes> keys)
       throws InterruptedException {
-    List<SqlStore.Change> changes = first;
-    while (!changes.isEmpty() && store.writeAtomically(changes).isPresent()) {
-      store.awaitRetry();
-      changes = reread(keys);
-      if (isTooLarge(changes)) {
-        return resumeAt(keys.getFirst(), 0, NonAtomicReason.TOO_LARGE);
+    for (var changes = first; !isTooLarge(changes); changes = reread(keys)) {
+      if (changes.isEmpty() || store.writeAtomically(changes).isEmpty()) {
+        return CallResult.atomic(changes.size());
       }
+      store.awaitRetry();
     }
-    return CallResult.atomic(changes.size());
+    return beginRowByRow(keys.getFirst(), NonAtomicReason.TOO_LARGE);
   }
 
   /// Rereads the rows and returns the changes of those that still match. It stops early when they
@@ -97,7 +118,7 @@ record UpdateDeleteExecutor(
     for (int next = 0; next < keys.size(); ) {
       for (Optional<SqlStore.Entry> entry : store.getAgain(keys.subList(next, keys.size()))) {
         next++;
-        if (changeOf(entry).orElse(null) instanceof SqlStore.Change one) {
+        if (changeOf(entry, false).orElse(null) instanceof SqlStore.Change one) {
           changes.add(one);
           bytes += one.bytes();
           if (NonAtomicReason.of(changes.size(), bytes, true).isPresent()) {
@@ -114,45 +135,53 @@ record UpdateDeleteExecutor(
     return NonAtomicReason.of(changes.size(), bytes, true).isPresent();
   }
 
-  private Optional<SqlStore.Change> changeOf(Optional<SqlStore.Entry> entry) {
-    return entry.map(scanner::row).filter(row -> row.compute(where).isTrue()).map(change);
+  private Optional<SqlStore.Change> changeOf(Optional<SqlStore.Entry> entry, boolean isWriting) {
+    return entry
+        .map(one -> new Row(one, budget))
+        .filter(row -> row.compute(where).isTrue())
+        .map(row -> changeOf(row, isWriting));
   }
 
-  /// Writes the collected changes, which are in key order, and then the remaining rows, each on its
-  /// own. If the call's budget runs out, the result has a cursor to continue from.
-  private CallResult rowByRow(List<SqlStore.Change> collected, NonAtomicReason why)
-      throws InterruptedException {
-    long changed = 0;
-    // Finding them may have spent the budget, and under a low quota they take more than one call.
-    var writing = new CallBudget(CallBudget.ROWS_READ_MAX);
-    for (List<SqlStore.Change> some :
-        collected.stream().gather(Gatherers.windowFixed(store.changesAtOnce())).toList()) {
-      if (writing.isSpent()) {
-        return resumeAt(some.getFirst().key(), changed, why);
-      }
-      changed += writeEach(some);
+  /// Looks for a mistake before computing the change, because it explains an error in that best,
+  /// and afterwards, because the expressions of SET can show one.
+  private SqlStore.Change changeOf(Row row, boolean isWriting) {
+    mistakes.requireNoneIn(row, isWriting);
+    SqlStore.Change result = change.apply(row);
+    if (!row.doubts().isEmpty()) {
+      mistakes.requireNoneIn(row, isWriting);
     }
-    for (var some = next(); !some.isEmpty(); some = next()) {
+    return result;
+  }
+
+  private CallResult beginRowByRow(Bytes first, NonAtomicReason why) throws InterruptedException {
+    return budget.isSpent()
+        ? unfinished(0, first, new IsolationState.RowByRow(why))
+        : rowByRow(scanFrom(first), why);
+  }
+
+  /// Writes each row on its own. If the call's budget runs out, the result has a cursor.
+  private CallResult rowByRow(RowScanner scanner, NonAtomicReason why) throws InterruptedException {
+    long changed = 0;
+    for (var some = next(scanner); !some.isEmpty(); some = next(scanner)) {
       changed += writeEach(some);
     }
     return scanner.isAtEnd()
         ? CallResult.lastOfRowByRow(changed, why)
-        : resumeAt(scanner.cursor(0, List.of()).position(), changed, why);
+        : unfinished(changed, scanner.position(), new IsolationState.RowByRow(why));
   }
 
-  private CallResult resumeAt(Bytes key, long changed, NonAtomicReason why) {
-    long undecided = scanner.cursor(0, List.of()).undecided();
-    var next = new Cursor(key, 0, List.of(), undecided, new IsolationState.RowByRow(why));
+  private CallResult unfinished(long changed, Bytes position, IsolationState isolation) {
+    var next = new Cursor(position, 0, List.of(), mistakes.suspected(), isolation);
     return new CallResult(List.of(), List.of(), changed, next);
   }
 
-  private List<SqlStore.Change> next() throws InterruptedException {
+  private List<SqlStore.Change> next(RowScanner scanner) throws InterruptedException {
     List<SqlStore.Change> changes = new ArrayList<>();
     long bytes = 0;
     while (changes.size() < store.changesAtOnce()
         && bytes < CallBudget.PAGE_BYTES
         && scanner.next() instanceof Row row) {
-      changes.add(change.apply(row));
+      changes.add(changeOf(row, true));
       bytes += changes.getLast().bytes();
     }
     return changes;
@@ -172,7 +201,7 @@ record UpdateDeleteExecutor(
   /// Rereads and changes a row until that succeeds. Returns false if it is gone or stops matching.
   private boolean retry(Bytes key) throws InterruptedException {
     while (true) {
-      Optional<SqlStore.Change> reread = changeOf(store.get(key).stream().findFirst());
+      Optional<SqlStore.Change> reread = changeOf(store.get(key).stream().findFirst(), true);
       if (reread.isEmpty() || store.write(List.of(reread.get())).isEmpty()) {
         return reread.isPresent();
       }

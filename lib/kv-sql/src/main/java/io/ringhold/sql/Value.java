@@ -8,7 +8,7 @@ import java.util.Base64;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// A typed SQL value. NULL sorts first, then numbers, then texts by their bytes.
+/// A typed SQL value. [SortKey] defines its order.
 public sealed interface Value {
 
   record Null() implements Value {}
@@ -32,7 +32,7 @@ public sealed interface Value {
   /// A string of bytes, which need not be UTF-8.
   record Text(Bytes bytes) implements Value {}
 
-  /// A JSON object or array, which compares as its text.
+  /// A JSON object or array, which compares by its value, however it is written.
   record Json(JsonText json) implements Value {}
 
   static Value of(boolean value) {
@@ -118,17 +118,6 @@ public sealed interface Value {
   }
 
   static int compare(Value one, Value other) {
-    if (one instanceof Null || other instanceof Null) {
-      return Boolean.compare(other instanceof Null, one instanceof Null);
-    }
-    BigDecimal a = one.number();
-    BigDecimal b = other.number();
-    if (a == null && b == null) {
-      return one.bytes().compareTo(other.bytes());
-    }
-    if (a == null || b == null) {
-      return a == null ? 1 : -1;
-    }
-    return a.compareTo(b);
+    return SortKey.of(one).compareTo(SortKey.of(other));
   }
 }

@@ -9,16 +9,17 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Gatherers;
 
 /// Runs INSERT, UPSERT, UPDATE and DELETE by computing the write for each row.
-record WriteExecutor(SqlStore store, Cursor cursor, CallBudget budget, RowNotices notices) {
+record WriteExecutor(SqlStore store, Cursor cursor, CallBudget budget, MistakeDetector mistakes) {
 
   private static final Bytes EMPTY_OBJECT = Bytes.utf8("{}");
 
   CallResult insert(Statement.Insert insert) throws InterruptedException {
-    var constants = new Row(List.of(), budget, notices::comparedMixedTypes);
+    var constants = new Row(List.of(), budget);
     Map<Bytes, SqlStore.Change> changes = new LinkedHashMap<>();
     long bytes = 0;
     for (Map<Expr, Expr> row : insert.rows()) {
@@ -84,25 +85,18 @@ record WriteExecutor(SqlStore store, Cursor cursor, CallBudget budget, RowNotice
 
   private CallResult change(Expr where, Function<Row, SqlStore.Change> change)
       throws InterruptedException {
-    var scanner = new RowScanner(store, where, false, cursor.position(), budget, notices);
-    return new UpdateDeleteExecutor(store, scanner, where, change).run(cursor.isolation());
+    return new UpdateDeleteExecutor(store, budget, mistakes, where, change).run(cursor);
   }
 
-  private static SqlStore.Change assigned(
-      SqlStore.Entry old, Map<Expr, Expr> assignments, Row row) {
+  private SqlStore.Change assigned(SqlStore.Entry old, Map<Expr, Expr> assignments, Row row) {
     Bytes value = old.value();
     long expiresAtMs = old.expiresAtMs();
     for (var assignment : assignments.entrySet()) {
       Value next = row.compute(assignment.getValue());
       if (assignment.getKey() instanceof Expr.Member(var path)) {
-        value =
-            CallBudget.requireSmall(
-                with(
-                        JsonText.tryParse(value).orElseThrow(() -> noObject(old.key())),
-                        path,
-                        next.json(),
-                        old.key())
-                    .bytes());
+        JsonText object =
+            JsonText.tryParse(value).orElseThrow(() -> noObject(old.key(), List.of()));
+        value = CallBudget.requireSmall(with(object, path, 0, next.json(), old.key()).bytes());
       } else if (assignment.getKey() == Expr.Column.EXPIRES_AT) {
         expiresAtMs = expiry(next);
       } else if (assignment.getKey() == Expr.Column.VALUE) {
@@ -114,8 +108,19 @@ record WriteExecutor(SqlStore store, Cursor cursor, CallBudget budget, RowNotice
         value = next.bytes();
       }
     }
+    requireReadable(new SqlStore.Entry(old.key(), value, 0, 0), assignments.keySet());
     boolean keepsExpiry = expiresAtMs != 0 && expiresAtMs == old.expiresAtMs();
     return new SqlStore.Change(old.key(), value, expiresAtMs, old.version(), keepsExpiry);
+  }
+
+  /// Throws if the members that were set have made the JSON too deep or too wide to be read again.
+  private void requireReadable(SqlStore.Entry entry, Set<Expr> targets) {
+    var written = new Row(entry, budget);
+    for (Expr target : targets) {
+      if (target instanceof Expr.Member) {
+        var _ = written.compute(target);
+      }
+    }
   }
 
   private static long expiry(Value value) {
@@ -129,28 +134,31 @@ record WriteExecutor(SqlStore store, Cursor cursor, CallBudget budget, RowNotice
     };
   }
 
-  private static JsonText with(JsonText object, List<String> path, JsonText value, Bytes key) {
-    if (path.isEmpty()) {
+  /// Returns `object`, which is at the first `depth` names of `path`, with `value` at the path's
+  /// end.
+  private static JsonText with(
+      JsonText object, List<String> path, int depth, JsonText value, Bytes key) {
+    if (depth == path.size()) {
       return value;
     }
-    if (object.kind() != JsonText.Kind.OBJECT) {
-      throw noObject(key);
+    // A member that is null counts as missing, here as in every expression.
+    if (object.kind() != JsonText.Kind.OBJECT
+        && !(depth > 0 && object.kind() == JsonText.Kind.NULL)) {
+      throw noObject(key, path.subList(0, depth));
     }
     Map<String, JsonText> members = object.members();
-    String name = Row.spelling(members, path.getFirst());
+    String name = Row.spelling(members, path.get(depth));
     members.put(
-        name,
-        with(
-            members.getOrDefault(name, JsonText.of(Map.of())),
-            path.subList(1, path.size()),
-            value,
-            key));
+        name, with(members.getOrDefault(name, JsonText.of(null)), path, depth + 1, value, key));
     return JsonText.of(members);
   }
 
-  private static SqlException noObject(Bytes key) {
+  private static SqlException noObject(Bytes key, List<String> parent) {
     return SqlException.invalid(
-        "key %s has no JSON object in which the member could be set. Set the column value instead"
-            .formatted(Explanation.literal(key)));
+        parent.isEmpty()
+            ? "key %s has no JSON object in which the member could be set. Set the column value instead"
+                .formatted(Explanation.literal(key))
+            : "the member %s of key %s is no JSON object, so nothing can be set within it. Set it to JSON('{}') first"
+                .formatted(String.join(".", parent), Explanation.literal(key)));
   }
 }

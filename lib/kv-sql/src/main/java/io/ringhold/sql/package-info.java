@@ -3,7 +3,7 @@
 ///
 /// [Tokenizer] and [Parser] turn the text into a [Statement]. [KeyRanges] says which keys it has to
 /// read, and [RowScanner] reads them until the [CallBudget] is spent. [SelectExecutor] and
-/// [WriteExecutor] do the rest.
+/// [WriteExecutor] do the rest, and [MistakeDetector] stops a write that was not meant so.
 @NullMarked
 package io.ringhold.sql;
 

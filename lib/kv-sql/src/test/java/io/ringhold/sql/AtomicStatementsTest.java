@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.ringhold.bytes.Bytes;
 import java.util.Arrays;
 import java.util.Base64;
+import java.util.BitSet;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -140,7 +141,7 @@ class AtomicStatementsTest {
   void theCursorOfAnOlderNodeGoesOnRowByRow() throws Exception {
     fill(store, 3, "");
     byte[] ours = Base64.getUrlDecoder().decode(withIsolation("k0001"));
-    int isolation = 1 + Integer.BYTES + Long.BYTES;
+    int isolation = 1 + Integer.BYTES + Long.BYTES + Integer.BYTES;
 
     Sql.Result rest =
         goOn(Base64.getUrlEncoder().encodeToString(Arrays.copyOf(ours, ours.length - isolation)));
@@ -169,7 +170,7 @@ class AtomicStatementsTest {
 
   private static String withIsolation(String position, String... keys) {
     var matches = new IsolationState.Matches(Stream.of(keys).map(Bytes::utf8).toList(), 0);
-    return new Cursor(Bytes.utf8(position), 0, List.of(), 0, matches).encode(CALL);
+    return new Cursor(Bytes.utf8(position), 0, List.of(), new BitSet(), matches).encode(CALL);
   }
 
   private Sql.Result goOn(String cursor) throws InterruptedException {

@@ -25,7 +25,10 @@ class MemoryStore implements SqlStore {
 
   boolean hasTransactions = true;
   int rowsAgainMax = Integer.MAX_VALUE;
-  private final List<NavigableMap<Bytes, Entry>> snapshots = new ArrayList<>();
+  boolean hasSnapshots = true;
+  final List<NavigableMap<Bytes, Entry>> snapshots = new ArrayList<>();
+  final RuntimeException snapshotEnded = new IllegalStateException("the snapshot has ended");
+  private int endedSnapshots;
   private String snapshot = "";
 
   void put(String key, String value) {
@@ -50,13 +53,32 @@ class MemoryStore implements SqlStore {
   }
 
   private NavigableMap<Bytes, Entry> read() {
+    if (!snapshot.isEmpty() && Integer.parseInt(snapshot) < endedSnapshots) {
+      throw snapshotEnded;
+    }
     return snapshot.isEmpty() ? entries : snapshots.get(Integer.parseInt(snapshot));
   }
 
   @Override
   public void readSnapshot(String snapshot) {
     this.snapshot = snapshot.isEmpty() ? Integer.toString(snapshots.size()) : snapshot;
-    snapshots.add(new TreeMap<>(entries));
+    if (snapshot.isEmpty()) {
+      snapshots.add(new TreeMap<>(entries));
+    }
+  }
+
+  void endSnapshots() {
+    endedSnapshots = snapshots.size();
+  }
+
+  @Override
+  public boolean hasSnapshots() {
+    return hasSnapshots;
+  }
+
+  @Override
+  public boolean releaseSnapshotIfLost(RuntimeException failure) {
+    return failure.equals(snapshotEnded);
   }
 
   @Override
@@ -120,6 +142,15 @@ class MemoryStore implements SqlStore {
             == get(change.key()).stream().findFirst().map(Entry::version).orElse(Change.ABSENT);
   }
 
+  /// Runs one call. As on a node, only its cursor carries a snapshot to the next one.
+  Sql.Result call(Sql.Call call, int rowsPerCall) throws InterruptedException {
+    try {
+      return Sql.run(call, _ -> this, new CallBudget(rowsPerCall));
+    } finally {
+      snapshot = "";
+    }
+  }
+
   /// Follows the cursors to the end. A statement that writes gives the number of changed rows.
   List<List<Value>> run(String statement, int rowsPerCall, Value... parameters)
       throws InterruptedException {
@@ -129,7 +160,7 @@ class MemoryStore implements SqlStore {
     notices.clear();
     for (String cursor = ""; ; ) {
       var call = new Sql.Call(statement, List.of(parameters), cursor);
-      Sql.Result result = Sql.run(call, _ -> this, new CallBudget(rowsPerCall));
+      Sql.Result result = call(call, rowsPerCall);
       assertThat(result.read()).isLessThanOrEqualTo(rowsPerCall);
       rows.addAll(result.rows());
       notices.addAll(result.notices());

@@ -2,8 +2,6 @@ package io.ringhold.sql;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.Arrays;
-import java.util.Base64;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -30,7 +28,7 @@ class MissingMembersTest {
           DELETE FROM t WHERE key = "b"                   ~ b
           SELECT home.town, home.city FROM t ORDER BY x   ~ home.town x
           SELECT x, SUM(y), MAX(y) FROM t GROUP BY x      ~ x y
-          UPDATE t SET fresh = LOWER(x) WHERE key = 'c'   ~ x
+          UPDATE t SET fresh = LOWER(x) WHERE last = 2    ~ x
           SELECT "unit-price", first, last FROM t         ~ ``
           SELECT first FROM t WHERE last = 1              ~ ``
           SELECT last AS title FROM t ORDER BY title      ~ ``
@@ -50,23 +48,10 @@ class MissingMembersTest {
   }
 
   @Test
-  void aDeleteSaysWhenAnUnderscoreWasAWildcard() throws Exception {
-    store.put("s_1", "1");
-    store.put("sX", "1");
-    store.run("DELETE FROM t WHERE key LIKE 's!_%' ESCAPE '!'", 1);
-    assertThat(store.notices).isEmpty();
-    store.run("DELETE FROM t WHERE key LIKE 's_%' AND version > 0", 1);
-    assertThat(store.notices).singleElement().asString().contains("ESCAPE");
-  }
-
-  @Test
   void theCursorOfAnOlderNodeGoesOnWithoutNotices() throws Exception {
     String count = "SELECT COUNT(*) FROM t WHERE first IS NULL";
-    String ours =
-        Sql.run(new Sql.Call(count, List.of(), ""), _ -> store, new CallBudget(1)).cursor();
-    byte[] bytes = Base64.getUrlDecoder().decode(ours);
-    String older =
-        Base64.getUrlEncoder().encodeToString(Arrays.copyOf(bytes, bytes.length - Long.BYTES));
+    // A node of 0.3.0 has returned this after the first row.
+    String older = "Z8RX9gAAAAJhAAAAAAAAAAAAAAAAAQAAAAEAAAAAATH__________g";
 
     Sql.Result rest = Sql.run(new Sql.Call(count, List.of(), older), _ -> store);
 

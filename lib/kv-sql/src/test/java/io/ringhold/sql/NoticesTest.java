@@ -3,6 +3,7 @@ package io.ringhold.sql;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringhold.bytes.Bytes;
+import java.util.BitSet;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -28,10 +29,6 @@ class NoticesTest {
       quoteCharacter = '`',
       textBlock =
           """
-          UPDATE t SET value = 15 WHERE key = 'coupon/1'             ~ replaced its whole value
-          UPDATE t SET value = 15 WHERE value.value = 10             ~ SET value.value
-          UPDATE t SET expires_at = NULL WHERE TRUE                  ~ SET value.expires_at
-          INSERT INTO t (key, owner, value) VALUES ('c', 'shop', 5)  ~ were not stored
           SELECT version FROM t                                      ~ value.version
           SELECT MAX(value) FROM t                                   ~ value.value
           SELECT * FROM t WHERE version = 99                         ~ value.version
@@ -39,7 +36,7 @@ class NoticesTest {
           SELECT key FROM t WHERE zip IN ('1', '2') ORDER BY city    ~ comparison of "zip"
           DELETE FROM t WHERE 5 < LOWER(city)                        ~ comparison of "city"
           SELECT open <> 'true' FROM t                               ~ comparison of "open"
-          SELECT zip FROM t GROUP BY zip HAVING zip = '99501'        ~ a comparison had
+          SELECT zip FROM t GROUP BY zip HAVING zip = '99501'        ~ a comparison has
           SELECT key FROM t WHERE key = 'plain' AND value = 7        ~ JSON(value)
           SELECT zip FROM t WHERE key = 1000                         ~ only an integer key
           """)
@@ -52,6 +49,7 @@ class NoticesTest {
   @ValueSource(
       strings = {
         "SELECT * FROM t",
+        "SELECT t.version, OPTIONAL(x) FROM t WHERE key LIKE 'p_ain'",
         "SELECT version, value.version FROM t",
         "SELECT value, version FROM t WHERE key >= 'nested'",
         "SELECT key FROM t WHERE zip = 99501 AND open = TRUE AND zip || '' = '99501'",
@@ -68,7 +66,7 @@ class NoticesTest {
   void aCursorThatHasLostItsBitsProvesNoMistake() throws Exception {
     String select = "SELECT version FROM t WHERE zip = 1";
     String cursor =
-        new Cursor(Bytes.utf8("plain"), 0, List.of(), 0, new IsolationState.Nothing())
+        new Cursor(Bytes.utf8("plain"), 0, List.of(), new BitSet(), new IsolationState.Nothing())
             .encode(new Sql.Call(select, List.of(), ""));
     assertThat(Sql.run(new Sql.Call(select, List.of(), cursor), _ -> store).notices()).isEmpty();
   }

@@ -31,6 +31,7 @@ class ParametersTest {
 
   @Test
   void theSameTextPastedIntoTheStatementDeletesEverything() throws Exception {
+    store.run("UPDATE t SET name = 'Ada' WHERE TRUE");
     assertThat(store.run("DELETE FROM t WHERE name = '' OR ''=''")).isEqualTo("3");
   }
 
@@ -79,7 +80,7 @@ class ParametersTest {
   @Test
   void aJoinedTextWithoutParametersSparesIntegerKeys() throws Exception {
     store.run("INSERT INTO t (key, n) VALUES (12, 4)");
-    assertThat(store.run("DELETE FROM t WHERE key >= 'b/' || '1'")).isEqualTo("1");
+    assertThat(store.run("SELECT key FROM t WHERE key >= 'b/' || '1'")).isEqualTo("b/1");
   }
 
   @Test

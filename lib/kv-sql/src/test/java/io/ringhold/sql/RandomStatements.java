@@ -87,6 +87,11 @@ record RandomStatements(Random random) {
         any("SUM(", "AVG(", "MIN(", "MAX(") + number(1) + ")");
   }
 
+  /// A write is refused if a `_` decides about a row in a pattern that has no ESCAPE.
+  private static String withEscapes(String condition) {
+    return condition.replaceAll("LIKE '[^']*'(?! ESCAPE)", "$0 ESCAPE '!'");
+  }
+
   String next() {
     String where = " WHERE " + condition(3);
     String direction = any("", " ASC", " DESC");
@@ -120,8 +125,15 @@ record RandomStatements(Random random) {
               + ", section"
               + limit;
       case 4 -> "SELECT DISTINCT " + text() + " FROM t" + where + " ORDER BY 1" + direction + limit;
-      case 5 -> "UPDATE t SET size = (size + LENGTH(key)) % 50, description = section" + where;
-      case 6 -> "DELETE FROM t WHERE size = " + random.nextInt(50) + " AND (" + condition(1) + ")";
+      case 5 ->
+          "UPDATE t SET size = (size + LENGTH(key)) % 50, description = section"
+              + withEscapes(where);
+      case 6 ->
+          "DELETE FROM t WHERE size = "
+              + random.nextInt(50)
+              + " AND ("
+              + withEscapes(condition(1))
+              + ")";
       case 7 -> "SELECT " + condition(1) + " FROM t ORDER BY key";
       default ->
           "UPSERT INTO t (key, section, description, size, price) VALUES (%s, %s, %s, %s, %s)"

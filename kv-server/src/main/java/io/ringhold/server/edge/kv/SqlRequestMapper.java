@@ -16,7 +16,11 @@ final class SqlRequestMapper {
 
   static Sql.Call of(SqlRequest sql) {
     List<Value> parameters = sql.getParametersList().stream().map(SqlRequestMapper::value).toList();
-    return new Sql.Call(sql.getStatement(), parameters, sql.getCursor(), sql.getSnapshot());
+    return new Sql.Call(
+        sql.getStatement(),
+        parameters,
+        sql.getCursor(),
+        sql.hasSnapshot() ? sql.getSnapshot() : null);
   }
 
   private static Value value(SqlValue wire) {
