@@ -92,7 +92,8 @@ def page(browser):
     page.set_default_timeout(TIMEOUT_SECONDS * 1000)
     errors = []
     page.on("pageerror", lambda error: errors.append(error))
-    page.on("dialog", lambda dialog: dialog.accept())
+    page.answers = []  # to the next questions; all others get a yes
+    page.on("dialog", lambda dialog: dialog.accept() if not page.answers or page.answers.pop(0) else dialog.dismiss())
     yield page
     print(page.inner_text("body")[:2000])
     page.close()

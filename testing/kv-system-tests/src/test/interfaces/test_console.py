@@ -1,66 +1,10 @@
-import csv
 import json
 import re
 import subprocess
 
-from axe_playwright_python.sync_playwright import Axe
-from conftest import REWRITE, ROOT, SHORT_LIFE, SOAK, Cluster, until
+from browsing import click, exported, follow, held, names, open_key, review, row, serious_findings, shows, sql, tile
+from conftest import REWRITE, SHORT_LIFE, SOAK, until
 from playwright.sync_api import expect
-
-
-def serious_findings(page):
-    found = Axe().run(page).response["violations"]
-    return [(one["id"], one["nodes"][0]["html"]) for one in found if one["impact"] in ("serious", "critical")]
-
-
-def review(page, picture=None, height_max=1400):
-    for scheme in ("light", "dark"):
-        page.emulate_media(color_scheme=scheme)
-        assert serious_findings(page) == []
-        # The manual shows only the cluster page in both colour schemes.
-        if REWRITE and picture and (scheme == "light" or picture == "cluster"):
-            body = page.locator("body").bounding_box()
-            page.screenshot(path=ROOT / f"docs/pictures/{picture}-{scheme}.png", full_page=True, clip=body | {"height": min(body["height"], height_max)})
-    wide = page.viewport_size
-    page.set_viewport_size({"width": 360, "height": 700})
-    assert page.evaluate("document.documentElement.scrollWidth") <= 360
-    page.set_viewport_size(wide)
-
-
-def click(page, name):
-    page.get_by_role("button", name=name, exact=True).click()
-
-
-def row(page, table, text):
-    return page.get_by_role("region", name=table).get_by_role("row").filter(has_text=text).first
-
-
-def names(page):
-    return page.get_by_role("region", name="Tree").get_by_role("button")
-
-
-def tile(page, name):
-    return page.get_by_role("group", name=name).locator("strong")
-
-
-def follow(page, name):
-    page.get_by_role("link", name=name, exact=True).first.click()
-
-
-def shows(page, text):
-    expect(page.get_by_text(text).first).to_be_visible()
-
-
-def open_key(page, prefix, name=None):
-    page.get_by_label("Prefix").fill(prefix)
-    page.keyboard.press("Enter")
-    click(page, name or prefix)
-    shows(page, "Version ")
-
-
-def sql(page, statement):
-    page.get_by_label("Statement").fill(statement)
-    page.keyboard.press("Control+Enter")
 
 
 def test_axe_finds_a_planted_defect(page):
@@ -182,7 +126,7 @@ def test_an_edit_does_not_overwrite_what_it_has_not_seen(cluster, page):
     click(page, "Save")
     shows(page, "Saved.")
     assert cluster.run("kv get order") == '{"id":9007199254740993,"n":"a, b"}'
-    expect(page.get_by_label("Expires in")).not_to_be_empty()
+    expect(page.get_by_label("Expires in")).to_be_empty()  # their put has cleared the expiry
     click(page, "Delete")
     shows(page, "Deleted.")
     assert cluster.attempt("kv get order").returncode == 1
@@ -256,13 +200,6 @@ def test_sql_shows_numbers_as_they_are_stored(cluster, page):
     expect(page.locator("td")).to_have_text(numbers)
 
 
-def exported(page):
-    with page.expect_download() as download:
-        click(page, "Export CSV")
-    with open(download.value.path(), encoding="utf-8-sig", newline="") as file:
-        return list(csv.reader(file))
-
-
 def test_an_export_has_all_rows_and_no_formula(cluster, page):
     cells = {"a": "=1+1", "b": " @x", "c": "-2", "d": -12000000000000000001, "e": 'ä,"b"\nc', "f": None}
     page.request.put(cluster.url + "/api/v1/kv/cells", data=json.dumps(cells).encode())
@@ -297,15 +234,6 @@ def test_sql_shows_its_notices(cluster, page):
     sql(page, "SELECT zip, year FROM default WHERE key = 'zip' AND zip <> '99501'")
     expect(page.get_by_role("note")).to_contain_text('comparison of "zip"')
     expect(page.locator("td")).to_have_text(["99501", "2024"])
-
-
-def held(page, pattern, action):
-    """Does the action, and returns its request, which has no answer until the test says so."""
-    routes = []
-    page.route(pattern, lambda route: routes.append(route), times=1)
-    action()
-    until(lambda: page.evaluate("true") and routes)
-    return routes[0]
 
 
 def test_a_page_says_that_it_is_loading(cluster, page):
@@ -460,46 +388,3 @@ def test_a_node_dies_comes_back_and_is_drained(cluster, page):
 def test_swagger_ui_lists_the_requests(cluster, page):
     page.goto(cluster.url + "/api.html")
     expect(page.locator(".opblock-get [data-path='/kv/range']")).to_be_visible()
-
-
-def test_a_user_sees_only_what_the_role_permits(cluster, page, tmp_path):
-    locked = Cluster(tmp_path, "https")
-    certificate = "openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes"
-    locked.run(f"""cd {tmp_path} && {certificate} -subj /CN=ca -keyout ca.key -out ca.crt &&
-        {certificate} -subj /CN=node -keyout tls.key -out tls.crt -CA ca.crt -CAkey ca.key \
-          -addext subjectAltName=URI:ringhold://local/node,IP:127.0.0.1""")
-    settings = {f"{name}_PORT": locked.port + 100 * i for i, name in enumerate(("GRPC", "RAFT", "HTTP", "MANAGEMENT"))}
-    settings |= {"HOST": "127.0.0.1", "DATA_DIR": tmp_path / "data", "TLS_DIR": tmp_path}
-    node = subprocess.Popen(
-        [cluster.run(f"{ROOT}/tools/find-jdk").strip() + "/bin/java", "@server.jvm", "-jar", "target/quarkus-app/quarkus-run.jar"],
-        cwd=ROOT / "kv-server", env={f"RINGHOLD_{name}": str(value) for name, value in settings.items()})
-    try:
-        admin = f"--endpoints 127.0.0.1:{locked.port} --cacert {tmp_path}/ca.crt --cert {tmp_path}/tls.crt --cert-key {tmp_path}/tls.key"
-        until(lambda: locked.attempt(f"kv role grant reader read --prefix open {admin}").returncode == 0)
-        locked.run(f"kv user set ada reader {admin} && kv put open 1 {admin} && kv put secret 2 {admin}")
-        page.goto(locked.url)
-        page.get_by_label("User").fill("ada")
-        page.get_by_label("Password").fill("wrong")
-        click(page, "Log in")
-        shows(page, "the password is wrong")
-        review(page)
-        page.get_by_label("Password").fill(locked.run(f"kv user password ada {admin}").strip())
-        click(page, "Log in")
-        shows(page, "permission 'observe'")
-        follow(page, "Locks")
-        shows(page, "permission 'admin'")
-        follow(page, "SQL")
-        sql(page, "SELECT * FROM default WHERE key = 'open'")
-        expect(row(page, "Result", "open")).to_be_visible()
-        follow(page, "Keys")
-        shows(page, "may not read")
-        expect(names(page)).to_have_count(0)
-        open_key(page, "open")
-        click(page, "Save")
-        shows(page, "may not write")
-        click(page, "Log out")
-        expect(page.get_by_label("Password")).to_be_visible()
-        assert page.evaluate("[sessionStorage.length, location.hash]") == [0, ""]
-    finally:
-        node.kill()
-        node.wait()

@@ -16,7 +16,7 @@ export class EventsPage extends LivePage {
   constructor() {
     super();
     this.#text.oninput = () => {
-      history.replaceState(null, "", address("events", {text: this.#text.value}));
+      history.replaceState(history.state, "", address("events", {text: this.#text.value}));
       this.#show();
     };
     this.append(html("h1", {}, "Events"), muted("Each node keeps its last 200 events until it stops."),

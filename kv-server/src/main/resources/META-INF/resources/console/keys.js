@@ -19,8 +19,11 @@ export class KeysPage extends HTMLElement {
   #detail = panel();
   /** The keyspace, the prefix, and the cursors that lead to the page. */
   #level;
-  /** The address of the key in the editor. */
-  #edited;
+  /** The address of all that is shown. */
+  #address;
+  #editor = null;
+  /** The address of the key in the editor. That of a new key has only the keyspace. */
+  #edited = null;
 
   constructor() {
     super();
@@ -37,16 +40,21 @@ export class KeysPage extends HTMLElement {
       .catch(() => {}); // a user who may not list keyspaces can still type a name
   }
 
+  get hasEdits() {
+    return Boolean(this.#editor?.hasEdits);
+  }
+
   open(parameters) {
     const {keyspace = "default", prefix = "", key, key_base64} = Object.fromEntries(parameters);
+    if (!this.#makeRoomFor({keyspace, key, key_base64})) {
+      history.pushState(history.state, "", this.#address); // a link or Back has changed the address already
+      return;
+    }
+    this.#address = location.hash;
     const level = {keyspace, prefix, cursor: parameters.getAll("cursor")};
     [this.#keyspace.value, this.#prefix.value] = [keyspace, prefix];
     if (address("keys", level) !== address("keys", this.#level)) this.#show(level);
-    const edited = address("keys", {keyspace, key, key_base64});
-    if (edited === this.#edited) return;
-    this.#edited = edited;
-    this.#detail.replaceChildren(muted("Select a key to see its value."));
-    if (!key && !key_base64) return;
+    if (this.#editor || (!key && !key_base64)) return;
     try {
       this.#edit(named(key, key_base64));
     } catch {
@@ -54,36 +62,55 @@ export class KeysPage extends HTMLElement {
     }
   }
 
+  /** Closes the editor if it has another key. Returns false if the user wants to keep it. */
+  #makeRoomFor(parameters) {
+    return keyAddress(parameters) === this.#edited || this.#closeEditor();
+  }
+
+  #closeEditor() {
+    if (this.hasEdits && !confirm("Discard your unsaved edits of the open key?")) return false;
+    this.#editor = this.#edited = null;
+    this.#detail.replaceChildren(muted("Select a key to see its value."));
+    return true;
+  }
+
   #go(parameters) {
+    if (!this.#makeRoomFor(parameters)) return;
     const next = address("keys", parameters);
-    if (next !== location.hash) history.pushState(null, "", next);
+    if (next !== location.hash) history.pushState(history.state, "", next);
     this.open(place().parameters);
   }
 
+  get #searched() {
+    return {keyspace: this.#keyspace.value || "default", prefix: this.#prefix.value};
+  }
+
   #search() {
+    if (!this.#makeRoomFor(this.#searched)) return;
     this.#level = undefined; // the same search reads again
-    this.#go({keyspace: this.#keyspace.value, prefix: this.#prefix.value});
+    this.#go(this.#searched);
   }
 
   #create() {
-    this.#go({keyspace: this.#keyspace.value, prefix: this.#prefix.value});
+    if (!this.#closeEditor()) return;
+    this.#go(this.#searched);
     this.#edit(null);
   }
 
   #select(parameters) {
-    this.#edited = undefined; // the same key is read again
-    this.#go(parameters);
+    if (this.#closeEditor()) this.#go(parameters); // the same key is read again
   }
 
   #edit(key) {
-    const editor = new Editor(this.#level.keyspace, key, () => this.#show({...this.#level}));
-    this.#detail.replaceChildren(editor.element);
-    editor.element.querySelector("input").focus();
+    this.#editor = new Editor(this.#level.keyspace, key, () => this.#show({...this.#level}));
+    this.#edited = keyAddress(Object.fromEntries(place().parameters));
+    this.#detail.replaceChildren(this.#editor.element);
+    this.#editor.element.querySelector("input").focus();
   }
 
   async #show(level) {
     const {keyspace, prefix, cursor} = (this.#level = level);
-    const asked = get(url("tree", {keyspace, prefix, cursor: cursor.at(-1)}));
+    const asked = get(url("tree", {keyspace, prefix, cursor: cursor.at(-1), steps: "true"}));
     await Promise.allSettled([asked]);
     if (this.#level !== level) return; // neither its keys nor its error belong to the later search
     report(this.#problem, async () => {
@@ -98,7 +125,7 @@ export class KeysPage extends HTMLElement {
         html("div", {class: "row"},
           turn("Previous", cursor.slice(0, -1), cursor.length === 0), turn("Next", [...cursor, page.cursor], !page.cursor)));
       if (hadFocus) this.#list.querySelector("button").focus();
-      if (page.children.length) this.#count(level, {keys: 0, bytes: 0}, PAGES_COUNTED);
+      if (page.children.length) this.#count(level, PAGES_COUNTED);
     });
   }
 
@@ -111,23 +138,28 @@ export class KeysPage extends HTMLElement {
     return [button(named(key, key_base64).name, () => this.#select({...level, key, key_base64})), "", bytes(size), life];
   }
 
-  async #count(level, total, pages) {
-    const words = () => `${total.cursor ? "At least " : ""}${counted(total.keys, "key")}, ${bytes(total.bytes)} `;
-    const status = new Text(total.cursor ? words() : "Counting ");
+  /** The pages of one count come from one snapshot. That may end during a pause, so each count begins at the first key. */
+  async #count(level, pages) {
+    let total = {keys: 0, bytes: 0};
+    let isComplete = false;
+    const status = new Text("Counting ");
     this.#total.replaceChildren(status, button("Stop", () => (pages = 0)));
     do {
-      const step = await get(url("tree/size", {...level, cursor: total.cursor})).catch(error => ({error}));
+      const step = await get(url("tree/size", {...level, cursor: total.cursor, steps: "true"})).catch(error => ({error}));
       if (this.#level !== level) return;
       if (step.error) {
         status.data = `The count has stopped: ${step.error.message} `;
         break;
       }
       total = {keys: total.keys + step.keys, bytes: total.bytes + step.bytes, cursor: step.cursor};
-      status.data = words();
-    } while (total.cursor && --pages > 0 && this.isConnected);
-    this.#total.replaceChildren(status, total.cursor ? button("Count all", () => this.#count(level, total, Infinity)) : "");
+      isComplete = !step.cursor;
+      status.data = `${isComplete ? "" : "At least "}${counted(total.keys, "key")}, ${bytes(total.bytes)} `;
+    } while (!isComplete && --pages > 0 && this.isConnected);
+    this.#total.replaceChildren(status, isComplete ? "" : button("Count all", () => this.#count(level, Infinity)));
   }
 }
+
+const keyAddress = ({keyspace = "default", key, key_base64}) => address("keys", {keyspace, key, key_base64});
 
 function path({keyspace, prefix}) {
   const folders = [...prefix.matchAll(/[^/:]*[/:]|[^/:]+/g)];
