@@ -195,7 +195,9 @@ public final class ExportCommand extends ClientCommand {
     if (progress != null) {
       progress.close();
     }
-    console.say("kv: interrupted; " + Units.count(written.done()) + " records were written");
+    console.say(
+        "kv: interrupted after %s records; the export is not complete"
+            .formatted(Units.count(written.done())));
   }
 
   private Summary export(Scan scan, OutputStream out, Meter written) throws IOException {

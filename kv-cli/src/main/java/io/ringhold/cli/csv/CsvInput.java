@@ -30,6 +30,7 @@ public final class CsvInput {
 
   private final Quoting quoting;
   private final BitSet quoted = new BitSet();
+  private final BitSet stripped = new BitSet();
   private final Iterator<CsvRecord> rows;
   private long line = 1;
 
@@ -41,7 +42,9 @@ public final class CsvInput {
           @Override
           public String modify(long line, int column, boolean isQuoted, String cell) {
             quoted.set(column, isQuoted);
-            return isQuoted || !hasQuotes ? cell : cell.strip();
+            String text = isQuoted || !hasQuotes ? cell : cell.strip();
+            stripped.set(column, text.length() < cell.length());
+            return text;
           }
         };
     var cells = CsvRecordHandler.builder().maxFields(COLUMNS_MAX).fieldModifier(strip).build();
@@ -67,6 +70,11 @@ public final class CsvInput {
   /// Whether the cell in this column of the most recently read row was in quotes.
   public boolean isQuoted(int column) {
     return quoted.get(column);
+  }
+
+  /// Whether spaces were dropped around the cell in this column of the most recently read row.
+  public boolean isStripped(int column) {
+    return stripped.get(column);
   }
 
   /// Returns the cells of the next row, or null at the end of the file.

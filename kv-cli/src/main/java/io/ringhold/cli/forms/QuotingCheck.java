@@ -32,7 +32,8 @@ final class QuotingCheck {
     for (int column = 0; column < cells.size(); column++) {
       String cell = cells.get(column);
       if (!table.isQuoted(column)) {
-        checkUnquoted(cell);
+        checkEscapes(cell);
+        checkSpaces(cell, column);
       } else if (Cell.spansLines(cell)) {
         checkLines(cell, cells);
       } else if (isOftenUnquoted && !mayBeExport) {
@@ -41,10 +42,21 @@ final class QuotingCheck {
     }
   }
 
-  private void checkUnquoted(String cell) throws MalformedException {
+  private void checkEscapes(String cell) throws MalformedException {
     if (header.separator() == '\t' && BackslashEscapes.mayBeIn(cell) && !mayBeExport) {
       throw new MalformedException(
           "%s may have backslash escapes; give --quoting backslash if PostgreSQL or mysql wrote the file, or else --quoting csv or --quoting none"
+              .formatted(Names.quoted(cell)));
+    }
+  }
+
+  private void checkSpaces(String cell, int column) throws MalformedException {
+    if (header.separator() == '\t'
+        && table.line() > header.line()
+        && table.isStripped(column)
+        && !cell.isEmpty()) {
+      throw new MalformedException(
+          "the spaces around %s may be part of its text; give --quoting csv to drop them, or else --quoting none, or --quoting backslash if PostgreSQL or mysql wrote the file"
               .formatted(Names.quoted(cell)));
     }
   }
