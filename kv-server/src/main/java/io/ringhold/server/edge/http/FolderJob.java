@@ -43,6 +43,11 @@ record FolderJob(
   }
 
   @Override
+  public @Nullable FolderJob restart() {
+    return snapshot == null ? null : new FolderJob(requests, request, range);
+  }
+
+  @Override
   public void release() {
     if (snapshot != null) {
       requests.endSnapshot(snapshot);

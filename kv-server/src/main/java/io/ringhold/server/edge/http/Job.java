@@ -1,5 +1,7 @@
 package io.ringhold.server.edge.http;
 
+import org.jspecify.annotations.Nullable;
+
 /// The state of work that takes several bounded steps, such as a count. [StepLoop] runs the steps.
 /// A job is immutable, so it still says how far the work had come after its next step has failed.
 interface Job<J extends Job<J>> {
@@ -26,6 +28,12 @@ interface Job<J extends Job<J>> {
   /// Whether a step that was applied in part may be run again.
   default boolean isIdempotent() {
     return true;
+  }
+
+  /// Returns the job that begins again in a new snapshot. It is null if the job reads none, or if
+  /// the caller holds a part of the result. An SQL statement begins again within its step.
+  default @Nullable J restart() {
+    return null;
   }
 
   /// Ends the job's snapshot, if it has one, because nobody will run the next step.

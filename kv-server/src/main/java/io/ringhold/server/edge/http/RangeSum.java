@@ -19,9 +19,11 @@ import org.jspecify.annotations.Nullable;
 /// an error carries the sum so far, and the cursor of a step, whose sum the caller has, does not.
 ///
 /// @param next where the next step begins; null when the range is complete
-record RangeSum(Source source, @Nullable PageCursor next, KeyspaceSize sum)
+/// @param isFromStart whether `sum` begins with the range, because no answer has reported a part
+record RangeSum(Source source, @Nullable PageCursor next, KeyspaceSize sum, boolean isFromStart)
     implements Job<RangeSum> {
-  private static final Pattern WITH_SUM = Pattern.compile("(\\d{1,18}):(\\d{1,18}):(.+)");
+  private static final Pattern WITH_SUM =
+      Pattern.compile("(\\d{1,18}):(\\d{1,18}):(all|rest):(.+)");
 
   /// What one step has read, and where the next begins.
   record Part(KeyspaceSize size, @Nullable PageCursor next) {
@@ -44,8 +46,7 @@ record RangeSum(Source source, @Nullable PageCursor next, KeyspaceSize sum)
             requests::endSnapshot);
     String cursor = request.text("cursor");
     return cursor.isEmpty()
-        ? new RangeSum(
-            source, new PageCursor(Bytes.EMPTY, snapshot(requests, request)), KeyspaceSize.NONE)
+        ? fromStart(source, snapshot(requests, request))
         : resumed(source, cursor, request.choice("snapshot"));
   }
 
@@ -58,20 +59,25 @@ record RangeSum(Source source, @Nullable PageCursor next, KeyspaceSize sum)
     return requests.defaultSnapshot(request.caller(), request.keyspace(), request.level());
   }
 
+  static RangeSum fromStart(Source source, @Nullable String snapshot) {
+    return new RangeSum(source, new PageCursor(Bytes.EMPTY, snapshot), KeyspaceSize.NONE, true);
+  }
+
   static RangeSum resumed(Source source, String cursor, @Nullable Boolean inSnapshot) {
     String text = source.tag().removeFrom(cursor);
     Matcher parts = WITH_SUM.matcher(text);
     if (!parts.matches()) {
-      return new RangeSum(source, PageCursor.of(text, inSnapshot), KeyspaceSize.NONE);
+      return new RangeSum(source, PageCursor.of(text, inSnapshot), KeyspaceSize.NONE, false);
     }
     var sum = new KeyspaceSize(Long.parseLong(parts.group(2)), Long.parseLong(parts.group(1)));
-    return new RangeSum(source, PageCursor.of(parts.group(3), inSnapshot), sum);
+    return new RangeSum(
+        source, PageCursor.of(parts.group(4), inSnapshot), sum, parts.group(3).equals("all"));
   }
 
   @Override
   public RangeSum step() {
     Part part = source.read().apply(requireNonNull(next));
-    return new RangeSum(source, part.next(), sum.plus(part.size()));
+    return new RangeSum(source, part.next(), sum.plus(part.size()), isFromStart);
   }
 
   @Override
@@ -82,7 +88,9 @@ record RangeSum(Source source, @Nullable PageCursor next, KeyspaceSize sum)
   @Override
   public String cursor() {
     String rest = cursorOfRest();
-    return rest.isEmpty() ? "" : sum.keys() + ":" + sum.bytes() + ":" + rest;
+    return rest.isEmpty()
+        ? ""
+        : sum.keys() + ":" + sum.bytes() + (isFromStart ? ":all:" : ":rest:") + rest;
   }
 
   /// Returns the cursor for a caller who has got the sum so far, and adds the rest to it.
@@ -93,6 +101,11 @@ record RangeSum(Source source, @Nullable PageCursor next, KeyspaceSize sum)
   @Override
   public long read() {
     return sum.keys();
+  }
+
+  @Override
+  public @Nullable RangeSum restart() {
+    return isFromStart && next != null && next.snapshot() != null ? fromStart(source, "") : null;
   }
 
   @Override

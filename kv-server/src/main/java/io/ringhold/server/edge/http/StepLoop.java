@@ -5,6 +5,7 @@ import io.ringhold.server.failure.Errors;
 import io.ringhold.server.failure.Failure;
 import io.ringhold.server.node.NodeHolder;
 import io.ringhold.server.request.Result;
+import io.ringhold.server.shard.Refusal;
 import io.ringhold.server.time.Deadline;
 import io.ringhold.server.time.Time;
 import java.time.Duration;
@@ -20,7 +21,7 @@ record StepLoop(Time time, boolean inSteps, Runnable beforeNextStep) {
   /// How long a refused step is tried again. That outlasts an election, and a wait for the quota.
   static final Duration PATIENCE = Duration.ofSeconds(10);
 
-  /// How often a job begins again after its snapshot has ended.
+  /// How often a job begins again after it has lost its snapshot.
   static final int RESTARTS_MAX = 3;
 
   private static final String PARTIALLY_APPLIED = "PARTIALLY_APPLIED";
@@ -52,16 +53,21 @@ record StepLoop(Time time, boolean inSteps, Runnable beforeNextStep) {
         }
         case Result.Done<J>(var after) -> job = after;
         case Result.Failed<J>(var why) -> {
-          // A request with a cursor cannot begin again: the caller holds a part of the result.
-          boolean mayRestart = start.cursor().isEmpty() && restarts < RESTARTS_MAX;
-          if (!(mayRestart && why.is(Errors.SNAPSHOT_ENDED))) {
+          J fresh = job.restart();
+          if (fresh == null || restarts++ == RESTARTS_MAX || !hasLostSnapshot(job, fresh, why)) {
             throw isFirst ? why : unfinished(job, why);
           }
-          restarts++;
-          job = start;
+          job.release();
+          job = fresh;
         }
       }
     }
+  }
+
+  /// A snapshot cannot move to another node, so it is also lost while its node does not answer.
+  private static boolean hasLostSnapshot(Job<?> job, Job<?> fresh, Failure why) {
+    return why.is(Errors.SNAPSHOT_ENDED)
+        || (why.isRefusal(Refusal.Reason.SHARD_UNAVAILABLE) && !job.equals(fresh));
   }
 
   /// Runs a step that is not the request's first. While it is refused for a passing reason, it is

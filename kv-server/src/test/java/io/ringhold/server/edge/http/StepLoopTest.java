@@ -29,8 +29,7 @@ class StepLoopTest {
   private final List<String> endedSnapshots = new ArrayList<>();
   private final RangeSum.Source counting =
       new RangeSum.Source(this::count, TAG, endedSnapshots::add);
-  private final RangeSum count =
-      new RangeSum(counting, new PageCursor(Bytes.EMPTY, ""), KeyspaceSize.NONE);
+  private final RangeSum count = RangeSum.fromStart(counting, "");
   private final RangeDeletion delete = deleteFrom("");
 
   /// The failure of an attempt, by its number from 1.
@@ -174,12 +173,40 @@ class StepLoopTest {
   }
 
   @Test
-  void aCountFromACursorDoesNotBeginAgain() {
-    String cursor = count.step().cursorOfRest();
-    failures = attempt -> attempt == 3 ? Errors.snapshotEnded("n") : null;
+  void aCountBeginsAgainWhenTheNodeOfItsSnapshotStaysSilent() {
+    RangeSum.Source silent =
+        new RangeSum.Source(
+            from -> {
+              if ("s1".equals(from.snapshot())) {
+                throw Errors.shardUnavailable("silent");
+              }
+              return count(from);
+            },
+            TAG,
+            endedSnapshots::add);
 
-    assertThat(problemOf(RangeSum.resumed(counting, cursor, null)).getInteger("status"))
-        .isEqualTo(410);
+    assertThat(finish(RangeSum.fromStart(silent, "")).sum().keys()).isEqualTo(50);
+    assertThat(endedSnapshots).containsExactly("s1");
+  }
+
+  @Test
+  void theCursorOfAnErrorOutlivesItsSnapshot() {
+    String cursor = count.step().cursor();
+    failures = attempt -> attempt == 2 ? Errors.snapshotEnded("n") : null;
+
+    assertThat(finish(RangeSum.resumed(counting, cursor, null)).sum().keys()).isEqualTo(50);
+  }
+
+  @Test
+  void aCountDoesNotBeginAgainOnceTheCallerHasAPartOfIt() {
+    RangeSum rest = RangeSum.resumed(counting, count.step().cursorOfRest(), null);
+    RangeSum restAfterError = RangeSum.resumed(counting, rest.step().cursor(), null);
+
+    for (RangeSum job : List.of(rest, restAfterError)) {
+      int next = attempts + 1;
+      failures = attempt -> attempt == next ? Errors.snapshotEnded("n") : null;
+      assertThat(problemOf(job).getInteger("status")).isEqualTo(410);
+    }
   }
 
   @Test
