@@ -488,7 +488,7 @@ components:
     Ringhold-Context: {name: Ringhold-Context, in: header, schema: {type: string}, description: "In an AVAILABLE keyspace: from the last answer for this key."}
     If-Match: {name: If-Match, in: header, schema: {type: string}, description: "The version that the key must have, in double quotes."}
     If-None-Match: {name: If-None-Match, in: header, schema: {type: string, enum: ["*"]}, description: "The key must not exist."}
-    Idempotency-Key: {name: Idempotency-Key, in: header, schema: {type: string}, description: "A retry with the same key is applied once. Use a UUID of version 7; a transaction takes no other."}
+    Idempotency-Key: {name: Idempotency-Key, in: header, schema: {type: string}, description: "A retry with the same key within an hour is applied once. Use any unique text, such as a UUID."}
   responses:
     Problem:
       description: An error. The reasons are those of the gRPC API.

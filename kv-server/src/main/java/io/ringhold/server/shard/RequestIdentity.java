@@ -33,11 +33,6 @@ public record RequestIdentity(
     this(clientId, requestId, acknowledgedBelow, issuedAtMs, null);
   }
 
-  public RequestIdentity(
-      Bytes clientId, long requestId, long acknowledgedBelow, long issuedAtMs, boolean isTimed) {
-    this(clientId, requestId, acknowledgedBelow, issuedAtMs, new Key(clientId, isTimed));
-  }
-
   public RequestIdentity {
     if (clientId.length() != CLIENT_ID_BYTES) {
       throw new IllegalArgumentException(

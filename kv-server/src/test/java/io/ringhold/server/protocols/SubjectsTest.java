@@ -27,12 +27,13 @@ class SubjectsTest extends OnSecureNode {
     assertThatThrownBy(() -> kv.get(get)).hasMessageContaining("may not");
     kv.pipeline(pipeline.build()).forEachRemaining(_ -> {});
     node.send("idle", "PUT kv/hidden-3 CANARY");
-    node.send("idle", Node.sql("SELECT 'hidden-4' FROM default"));
+    node.send("idle", Node.sql("SELECT 'CANARY' AS hidden_4 FROM default"));
 
     Node.await()
         .untilAsserted(() ->
             assertThat(node.send("boss", "GET stats").body())
-                .contains("'hidden-1' in default", "hidden-2", "kv/hidden-3", "SELECT 'hidden-4'")
+                .contains(
+                    "'hidden-1' in default", "hidden-2", "kv/hidden-3", "SELECT ? AS hidden_4")
                 .doesNotContain("CANARY"));
     assertThat(status(node.as("boss"), true)).contains("hidden-1");
 
@@ -40,10 +41,10 @@ class SubjectsTest extends OnSecureNode {
         .untilAsserted(() ->
             assertThat(node.send("observer", "GET stats").body())
                 .contains("PERMISSION_DENIED")
-                .doesNotContain("hidden-"));
-    assertThat(status(node.as("observer"), true)).doesNotContain("hidden-");
+                .doesNotContain("hidden"));
+    assertThat(status(node.as("observer"), true)).doesNotContain("hidden");
     // An older node asks like this for any observer.
-    assertThat(status(node.as("boss"), false)).doesNotContain("hidden-");
+    assertThat(status(node.as("boss"), false)).doesNotContain("hidden");
   }
 
   private static String status(Channel caller, boolean subjects) {

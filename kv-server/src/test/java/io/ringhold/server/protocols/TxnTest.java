@@ -109,22 +109,23 @@ class TxnTest extends OnSecureNode {
         .contains("INVALID_RANGE", "the same {tag}");
   }
 
-  @Test
-  void aRetryIsAppliedOnceAndAKeyThatCannotEnsureThatIsRefused() throws Exception {
-    var keys = new Pair("retried-txn/");
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aRetryIsAppliedOnceAndAnotherRequestWithItsKeyIsRefused(boolean isTimed) throws Exception {
+    var keys = new Pair("retried-txn-" + isTimed + "/");
     long token = lease(keys);
-    String timed = timedKey();
+    String key = isTimed ? timedKey() : "once";
 
     for (String line :
         List.of(
             "POST txn {'writes': " + PUT_BOTH + "}",
             "POST kv/batch {'operations': " + PUT_BOTH + "}",
             "PUT kv/$B?fence=$P-lock:" + token + " 1")) {
-      var first = new JsonObject(expect(200, keys, line, KEY, timed));
+      var first = new JsonObject(expect(200, keys, line, KEY, key));
       expect(200, keys, "PUT kv/$B later");
 
-      var again = new JsonObject(expect(200, keys, line, KEY, timed));
-      assertThat(expect(400, keys, line, KEY, "once")).contains("INVALID_IDENTITY", "version 7");
+      var again = new JsonObject(expect(200, keys, line, KEY, key));
+      assertThat(expect(400, keys, line + " ", KEY, key)).contains("INVALID_IDENTITY", "different");
 
       String member = first.containsKey("version") ? "version" : "versions";
       assertThat(again.getValue(member)).as(line).isEqualTo(first.getValue(member));

@@ -9,6 +9,7 @@ import io.ringhold.bytes.Bytes;
 import io.ringhold.json.JsonText;
 import io.ringhold.server.edge.calls.CallRunner;
 import io.ringhold.server.edge.calls.HttpCalls;
+import io.ringhold.server.edge.calls.Redaction;
 import io.ringhold.server.edge.calls.RequestSummary;
 import io.ringhold.server.edge.login.AuthInterceptor;
 import io.ringhold.server.failure.Errors;
@@ -106,7 +107,9 @@ final class ApiExchange {
     body = Buffer.buffer();
     RequestSummary summary =
         () ->
-            endpoint.handler() instanceof SqlEndpoint ? SqlEndpoint.statementIn(whole) : http.uri();
+            endpoint.handler() instanceof SqlEndpoint
+                ? Redaction.ofStatement(SqlEndpoint.statementIn(whole))
+                : Redaction.ofUrl(http.uri());
     HttpCalls.Call call = requireNonNull(this.call);
     String path = requireNonNull(http.path());
     Supplier<ApiRequest> request =

@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
-import com.google.common.hash.Hashing;
 import io.netty.handler.timeout.IdleStateHandler;
 import io.ringhold.bytes.Bytes;
 import io.ringhold.json.JsonText;
@@ -39,9 +38,6 @@ final class ApiRequest {
   private static final Pattern FENCE = Pattern.compile("(?s)(.+):(\\d{1,18})");
   private static final Pattern TAG = Pattern.compile("\"[1-9]\\d{0,17}\"");
   private static final Pattern NOT_ACCEPTABLE = Pattern.compile("(?i);\\s*q=0(\\.0*)?\\s*(;|$)");
-  private static final Pattern UUID_7 =
-      Pattern.compile(
-          "\"?(\\p{XDigit}{8})-(\\p{XDigit}{4})-7\\p{XDigit}{3}-[89abAB]\\p{XDigit}{3}-\\p{XDigit}{12}\"?");
 
   private final HttpServerRequest http;
   private final Map<String, Bytes> parameters = new HashMap<>();
@@ -263,22 +259,8 @@ final class ApiRequest {
         "a write takes either If-None-Match: * or If-Match with one version in double quotes");
   }
 
-  /// Derives the request's identity from its `Idempotency-Key`, if it has one. The hash covers the
-  /// whole request and its user, so a key that is reused by mistake never suppresses another write.
   @Nullable RequestIdentity identity(long nowMs) {
-    String key = header("Idempotency-Key");
-    if (key.isEmpty()) {
-      return null;
-    }
-    String asked = String.join("\n", key, caller.who().name(), http.method().name(), http.uri());
-    String head = String.join("\n", asked, header("If-Match"), header("If-None-Match"), "");
-    byte[] hash =
-        Hashing.sha256().newHasher().putString(head, UTF_8).putBytes(body.array()).hash().asBytes();
-    // With the time of the first attempt, a shard can refuse a retry that it has forgotten.
-    Matcher timed = UUID_7.matcher(key);
-    boolean isTimed = timed.matches();
-    long issuedAtMs = isTimed ? Long.parseLong(timed.group(1) + timed.group(2), 16) : nowMs;
-    return new RequestIdentity(Bytes.wrap(Arrays.copyOf(hash, 16)), 1, 1, issuedAtMs, isTimed);
+    return IdempotencyKey.identity(http, caller.who().name(), body, nowMs);
   }
 
   /// Refuses the request if it has one of these headers, which this form of it cannot obey.
