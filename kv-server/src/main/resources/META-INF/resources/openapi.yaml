@@ -550,6 +550,7 @@ components:
               siblings: {type: array, items: {type: object}, description: The further values of a key in an AVAILABLE keyspace.}
               version: {type: integer}
               expires_at_ms: {type: integer}
+              leased: {type: boolean, description: "The key is a lease, or is attached to one."}
     Batch:
       type: object
       required: [operations]

@@ -31,6 +31,9 @@ final class EntryJson {
     if (entry.expiresAtMs() != 0) {
       json.put("expires_at_ms", entry.expiresAtMs());
     }
+    if (entry.leased()) {
+      json.put("leased", true);
+    }
     return json;
   }
 
