@@ -146,7 +146,7 @@ record RandomSpellings(Random random) {
             "COLLATE BINARY",
             "-> $",
             "GLOB $",
-            "LIKE 7",
+            "LIKE '7'",
             "NOT LIKE '%'",
             "LIKE '%' ESCAPE '!'");
     String common =
