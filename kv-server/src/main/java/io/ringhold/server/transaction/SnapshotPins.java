@@ -124,10 +124,15 @@ public final class SnapshotPins implements PinDispatcher.Here, AutoCloseable {
   @Override
   public QueryResult.Page page(String pin, int shard, Query.Scan query) {
     var name = new Name(pin, shard);
+    PinnedShard pinned = use(name);
     try {
-      return use(name).page(query);
+      return pinned.page(query);
     } catch (Failure why) {
-      drop(name); // a retry would be refused again, so its reader must learn to take a new one
+      // A retry would be refused again, so the reader must learn to take a new snapshot.
+      if (isShared(name)) {
+        throw Errors.snapshotEnded(node);
+      }
+      drop(name);
       throw why;
     } catch (StorageException _) {
       throw Errors.snapshotEnded(node);
@@ -148,6 +153,10 @@ public final class SnapshotPins implements PinDispatcher.Here, AutoCloseable {
       kept.putLast(name, new Kept(pinned, readers, time.after(UNREAD_MAX), false));
     }
     return pinned;
+  }
+
+  private synchronized boolean isShared(Name name) {
+    return kept.get(name) instanceof Kept one && one.readers().size() > 1;
   }
 
   private synchronized void leave(Name name, List<String> leaving) {

@@ -142,6 +142,13 @@ class WrongClockTest {
             .isThrownBy(() -> pins.page(PIN, 0, scanOf("brief")))
             .withMessageContaining("clocks differed")
             .matches(why -> why.is(Errors.SNAPSHOT_ENDED));
+
+        var shared = new PinStep.Take(Arc.ALL, false, List.of("a", "b"));
+        pins.step(PIN, 0, shared, Deadline.in(DEADLINE));
+        assertThatExceptionOfType(Failure.class)
+            .isThrownBy(() -> pins.page(PIN, 0, scanOf("brief")))
+            .matches(why -> why.is(Errors.SNAPSHOT_ENDED));
+        assertThat(pins.page(PIN, 0, scanOf("lasting")).rows()).as("for the other").hasSize(1);
       }
       assertThat(judged(cluster, put("new", new Condition.None(), TTL)))
           .asString()
