@@ -3,6 +3,9 @@ package io.ringhold.server.shard;
 import io.ringhold.bytes.Bytes;
 import io.ringhold.bytes.KeyRange;
 import io.ringhold.server.shard.ClientSessions.Verdict;
+import io.ringhold.storage.Cursor;
+import io.ringhold.storage.Direction;
+import io.ringhold.storage.Snapshot;
 import io.ringhold.storage.Versioned;
 import io.ringhold.txn.TxnId;
 import java.nio.ByteBuffer;
@@ -65,6 +68,12 @@ final class IdempotencyRows {
 
   static boolean isRow(Bytes stored) {
     return stored.startsWith(PREFIX);
+  }
+
+  static boolean areIn(Snapshot snapshot, long nowMs) {
+    try (Cursor rows = snapshot.scan(RANGE, Direction.FORWARD, nowMs)) {
+      return rows.next();
+    }
   }
 
   /// Returns the position on the ring of the key that a row belongs to.

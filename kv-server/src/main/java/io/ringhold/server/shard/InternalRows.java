@@ -2,6 +2,7 @@ package io.ringhold.server.shard;
 
 import io.ringhold.bytes.Bytes;
 import io.ringhold.storage.Shard;
+import io.ringhold.storage.Snapshot;
 import io.ringhold.storage.Versioned;
 import io.ringhold.storage.WriteBatch;
 import java.util.LinkedHashMap;
@@ -17,8 +18,18 @@ final class InternalRows {
   /// The rows that the entry being applied has changed. An empty value marks a removed row.
   private final Map<Bytes, Optional<Versioned>> changed = new LinkedHashMap<>();
 
+  private volatile boolean hasHadIdempotencyRows;
+
   InternalRows(Shard store) {
     this.store = store;
+    try (Snapshot snapshot = store.snapshot()) {
+      // Expired rows count too, so the scan need not pass over them.
+      hasHadIdempotencyRows = IdempotencyRows.areIn(snapshot, 0);
+    }
+  }
+
+  boolean hasHadIdempotencyRows() {
+    return hasHadIdempotencyRows;
   }
 
   /// Returns a row, which may have expired, or null.
@@ -29,6 +40,9 @@ final class InternalRows {
   }
 
   void put(Bytes name, Bytes value, long expiresAtMs) {
+    if (IdempotencyRows.isRow(name)) {
+      hasHadIdempotencyRows = true;
+    }
     changed.put(name, Optional.of(new Versioned(value, 0, expiresAtMs)));
   }
 

@@ -89,6 +89,11 @@ public final class ShardMachine {
         : null;
   }
 
+  /// Whether the shard has stored an idempotency key. That proves that all nodes can read them.
+  public boolean hasHadIdempotencyKeys() {
+    return internal.hasHadIdempotencyRows();
+  }
+
   public KeyLookups lookups() {
     return lookups;
   }
@@ -257,11 +262,8 @@ public final class ShardMachine {
   public Optional<Command.Reserve> reservation(Arc asked) {
     try (Snapshot snapshot = store.snapshot();
         Cursor cursor =
-            snapshot.scan(StorageKeys.DATA, Direction.FORWARD, snapshot.position().timestampMs());
-        Cursor remembered =
-            snapshot.scan(
-                IdempotencyRows.RANGE, Direction.FORWARD, snapshot.position().timestampMs())) {
-      if (remembered.next()) {
+            snapshot.scan(StorageKeys.DATA, Direction.FORWARD, snapshot.position().timestampMs())) {
+      if (IdempotencyRows.areIn(snapshot, snapshot.position().timestampMs())) {
         return Optional.empty();
       }
       while (cursor.next()) {

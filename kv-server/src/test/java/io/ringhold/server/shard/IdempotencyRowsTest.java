@@ -255,6 +255,29 @@ class IdempotencyRowsTest {
     assertThat(register(txn)).isEqualTo(new TxnReply.Refused(TxnFailureReason.FORGOTTEN));
   }
 
+  /// While the feature level rises, one node registers a request, and another one does not.
+  @ParameterizedTest
+  @CsvSource({"true", "false"})
+  void aTransactionCommitsUnderOnlyOneOfItsTwoIds(boolean isRegisteredFirst) {
+    var plain = new TxnId(nowMs, id(0), 1);
+    List<TxnId> ids = List.of(registered(plain), plain);
+    commit(isRegisteredFirst ? ids.getFirst() : ids.getLast());
+
+    assertThat(commit(isRegisteredFirst ? ids.getLast() : ids.getFirst()))
+        .isEqualTo(new TxnReply.Refused(TxnFailureReason.FORGOTTEN));
+    assertThat(counted()).isEqualTo("1");
+  }
+
+  @Test
+  void aShardTellsItsLeaderThatKeysAreInUse() {
+    apply(increment(0).withoutIdempotencyKey());
+    assertThat(machine.hasHadIdempotencyKeys()).isFalse();
+    apply(increment(1));
+    assertThat(machine.hasHadIdempotencyKeys()).isTrue();
+    restart();
+    assertThat(machine.hasHadIdempotencyKeys()).isTrue();
+  }
+
   @Test
   void theFormatsStay() throws IOException {
     var register =

@@ -135,13 +135,19 @@ public final class Participant {
         && find(TxnRow.Name.ofDecision(attempt)) instanceof TxnRow.Decision decision) {
       return new TxnReply.Decided(decision);
     }
-    if (isForgotten(attempt.txn())) {
+    if (isForgotten(attempt.txn()) || isTwinDecided(attempt)) {
       return new TxnReply.Refused(TxnFailureReason.FORGOTTEN);
     }
     if (keys.stream().anyMatch(key -> find(TxnRow.Name.of(attempt, key)) instanceof TxnRow.Ended)) {
       return new TxnReply.Aborted();
     }
     return step.get();
+  }
+
+  private boolean isTwinDecided(Attempt attempt) {
+    return attempt.txn().twin() instanceof TxnId twin
+        && rows.owns(attempt.anchor())
+        && find(TxnRow.Name.ofDecision(new Attempt(twin, attempt.anchor(), 0, 0))) != null;
   }
 
   /// Returns a stored lock, end marker or decision of a transaction, or null. One that needs no

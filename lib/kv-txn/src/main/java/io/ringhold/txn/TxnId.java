@@ -2,6 +2,7 @@ package io.ringhold.txn;
 
 import io.ringhold.bytes.Bytes;
 import java.util.Comparator;
+import org.jspecify.annotations.Nullable;
 
 /// Identifies a transaction across all retries of its request. The oldest sorts first.
 ///
@@ -16,6 +17,12 @@ public record TxnId(long issuedAtMs, Bytes client, long request) implements Comp
   /// id itself says so, because every shard must keep its rows for longer.
   public TxnId asRegistered() {
     return new TxnId(issuedAtMs, client, -request);
+  }
+
+  /// Returns the other id under which the same request may run while the cluster rises to feature
+  /// level 13, because only some nodes register it. A request with an idempotency key has number 1.
+  @Nullable TxnId twin() {
+    return Math.abs(request) == 1 && client.length() > 0 ? asRegistered() : null;
   }
 
   /// A client's request numbers are positive. A queued write has a random one, but no client.

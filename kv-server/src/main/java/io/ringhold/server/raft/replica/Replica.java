@@ -5,6 +5,7 @@ import static io.ringhold.server.failure.BlockingTask.await;
 import com.google.common.collect.Lists;
 import io.ringhold.bytes.Bytes;
 import io.ringhold.ring.Arc;
+import io.ringhold.server.cluster.Feature;
 import io.ringhold.server.disk.DiskUse;
 import io.ringhold.server.failure.BlockingTask;
 import io.ringhold.server.failure.Errors;
@@ -128,7 +129,11 @@ public final class Replica implements ShardReplica, LeaseHandover.Leader, LockWa
             common.clocks(),
             this::appliedAtMs,
             new EntryStopwatch(System::nanoTime, stateMachine::appliedAtNanos),
-            common.allowed());
+            // A new leader may not have heard of the feature level with which its predecessor
+            // wrote.
+            feature ->
+                common.allowed().test(feature)
+                    || (feature == Feature.IDEMPOTENCY_KEYS && machine.hasHadIdempotencyKeys()));
     this.proposer = new RatisProposer(shard(), view.node(), handoverStall);
     this.handover = new LeaseHandover(machine, common.proposers().apply(proposer), Time.SYSTEM);
     this.waits = new LockWaits(machine, Time.SYSTEM, common.conflicts());
