@@ -5,6 +5,7 @@ import io.ringhold.cli.csv.Cell;
 import io.ringhold.cli.csv.CsvInput;
 import io.ringhold.cli.records.MalformedException;
 import java.util.List;
+import java.util.regex.Pattern;
 
 /// Refuses a row that was read with the quotes of RFC 4180, if it could as well come from a program
 /// that does not quote. Two stray quotes would otherwise turn all rows between them into one cell.
@@ -82,7 +83,12 @@ final class QuotingCheck {
   }
 
   private boolean isWholeRow(String line) {
-    return line.chars().filter(c -> c == header.separator()).count() == header.names().size() - 1;
+    try {
+      var _ = header.named(List.of(line.split(Pattern.quote(separator), -1)));
+      return true;
+    } catch (MalformedException _) {
+      return false;
+    }
   }
 
   private static MalformedException ambiguous(String what) {
