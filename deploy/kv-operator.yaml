@@ -2861,7 +2861,7 @@ spec:
             - message: "allowUnauthenticated is for a cluster without tls, so remove it. To let callers without TLS into a cluster that has tls, set tls.allowPlaintext"
               rule: "!has(self.tls) || !has(self.allowUnauthenticated) || !self.allowUnauthenticated"
             - message: "this change of allowUnauthenticated alone would not protect the cluster. Add tls with allowPlaintext: true in the same change"
-              rule: "has(self.tls) || (has(self.allowUnauthenticated) ? self.allowUnauthenticated || (has(oldSelf.allowUnauthenticated) && !oldSelf.allowUnauthenticated) : !has(oldSelf.allowUnauthenticated))"
+              rule: "has(self.tls) || !has(self.allowUnauthenticated) || self.allowUnauthenticated || (has(oldSelf.allowUnauthenticated) && !oldSelf.allowUnauthenticated)"
             - message: "external needs tls without allowPlaintext, or everybody outside could read and change all data"
               rule: "!has(self.external) || (has(self.tls) && !self.tls.allowPlaintext)"
             - message: "restoreFrom is only for a new cluster; for a running one use kv backup restore"

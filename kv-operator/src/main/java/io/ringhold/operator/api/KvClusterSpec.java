@@ -45,7 +45,7 @@ import org.jspecify.annotations.Nullable;
         "allowUnauthenticated is for a cluster without tls, so remove it. To let callers without TLS into a cluster that has tls, set tls.allowPlaintext")
 @ValidationRule(
     value =
-        "has(self.tls) || (has(self.allowUnauthenticated) ? self.allowUnauthenticated || (has(oldSelf.allowUnauthenticated) && !oldSelf.allowUnauthenticated) : !has(oldSelf.allowUnauthenticated))",
+        "has(self.tls) || !has(self.allowUnauthenticated) || self.allowUnauthenticated || (has(oldSelf.allowUnauthenticated) && !oldSelf.allowUnauthenticated)",
     message =
         "this change of allowUnauthenticated alone would not protect the cluster. Add tls with allowPlaintext: true in the same change")
 @ValidationRule(

@@ -153,11 +153,9 @@ final class RulesE2E {
             spec -> spec.replicationFactor = 5),
         rule(
             "alone would not protect the cluster",
-            spec -> {
-              spec.allowUnauthenticated = null;
-              spec.tls = new KvClusterSpec.Tls();
-            },
-            spec -> spec.allowUnauthenticated = null),
+            // A rollback to the chart of 0.3.0 removes the field.
+            spec -> spec.allowUnauthenticated = null,
+            spec -> spec.allowUnauthenticated = false),
         rule(
             "a new version needs its own digest",
             spec -> {
