@@ -231,7 +231,7 @@ def test_sql_shows_its_notices(cluster, page):
     sql(page, "SELECT key FROM default WHERE key LIKE 'pkg/python3-%' AND misspelled > 1")
     expect(page.get_by_role("note")).to_contain_text("misspelled")
     page.request.put(cluster.url + "/api/v1/kv/zip", data=b'{"zip":99501,"year":2024}')
-    sql(page, "SELECT zip, year FROM default WHERE key = 'zip' AND zip <> '99501'")
+    sql(page, "SELECT zip, year FROM default WHERE key = 'zip' AND (zip <> '99501') IS NULL")
     expect(page.get_by_role("note")).to_contain_text('comparison of "zip"')
     expect(page.locator("td")).to_have_text(["99501", "2024"])
 
