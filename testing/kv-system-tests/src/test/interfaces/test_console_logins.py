@@ -77,6 +77,11 @@ def end_login(page, action):
     expect(page.get_by_label("Password")).to_be_visible()
 
 
+def leave(page):
+    """A browser under Playwright keeps no page for Back, so this sends the event of one that does."""
+    page.evaluate("dispatchEvent(new PageTransitionEvent('pagehide', {persisted: true}))")
+
+
 def work(locked, page, user):
     """Leaves the word "private" in a statement, a result, the address and an edit."""
     page.goto(locked.url + "/#keys?prefix=open-private")
@@ -178,8 +183,7 @@ def test_the_next_user_sees_nothing_after_a_logout(locked, page):
 
 def test_a_page_that_was_left_needs_a_new_login(locked, page):
     work(locked, page, "ada")
-    # A browser under Playwright keeps no page for Back, so the test sends the event of one that does.
-    page.evaluate("dispatchEvent(new PageTransitionEvent('pagehide', {persisted: true}))")
+    leave(page)
     expect(page.locator("#page")).to_be_empty()
 
 
@@ -196,12 +200,12 @@ def test_an_export_does_not_go_on_for_the_next_user(locked, page):
     work(locked, page, "ada")
     follow(page, "SQL")
     sql(page, "SELECT key FROM default WHERE key = 'open'")
+    expect(page.locator("td")).to_have_text("open")
     export = held(page, "**/api/v1/sql", lambda: click(page, "Export CSV"))
-    status = page.locator("sql-page").element_handle()
-    follow(page, "Keys")
-    end_login(page, lambda: click(page, "Save"))
+    earlier = page.locator("sql-page").element_handle()
+    leave(page)
     locked.log_in(page, "bob")
     expect(page.get_by_role("button", name="Log out")).to_be_visible()
     export.continue_()
-    until(lambda: status.evaluate("it => !it.querySelector('.primary').disabled"))
-    assert "exported" not in status.text_content()
+    until(lambda: earlier.evaluate("it => !it.querySelector('.primary').disabled"))
+    assert "Your login has ended" in earlier.text_content()
