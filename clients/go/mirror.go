@@ -34,7 +34,7 @@ type Mirror[V any] struct {
 
 // Mirror loads the store, and keeps the copy current until ctx ends or [Mirror.Close] is called.
 func (s Store[V]) Mirror(ctx context.Context) (*Mirror[V], error) {
-	// Each load is an operation of its own, so that the mirror can go on in a new cluster.
+	// Each load is an operation of its own, so that the mirror can go on in a recovered cluster.
 	if _, err := s.keys.client.begin(ctx); err != nil {
 		return nil, err
 	}

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /// expire by the clock of this machine. While the cluster does not answer, it serves what it has:
 /// see [#failure]. Once it or its connection is closed, reads throw [IllegalStateException].
 ///
-/// A key never goes back to an earlier state. If the endpoints come to lead to a new cluster, the
+/// A key never goes back to an earlier state. If the endpoints lead to a recovered cluster, the
 /// mirror loads the keys of that one.
 public final class Mirror<V> implements AutoCloseable {
   private static final Duration BETWEEN_SWEEPS = Duration.ofSeconds(10);

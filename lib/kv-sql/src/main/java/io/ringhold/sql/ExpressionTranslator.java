@@ -80,8 +80,8 @@ final class ExpressionTranslator {
     return translated;
   }
 
-  /// Translates an expression that decides. Any but a test stands for `expression <> 0`. So a text
-  /// is NULL there, and `NOT active` does not hold for the text `'true'`.
+  /// Translates a condition. One that is not itself a test means `expression <> 0`. So a text is
+  /// NULL there, and `NOT active` does not hold for the text `'true'`.
   Expr condition(Expression expression, Names.Scope within) {
     Expr translated = of(expression, within);
     boolean isTest =

@@ -142,8 +142,8 @@ record UpdateDeleteExecutor(
         .map(row -> changeOf(row, isWriting));
   }
 
-  /// Looks for a mistake before computing the change, because it explains an error in that best,
-  /// and afterwards, because the expressions of SET can show one.
+  /// Looks for a mistake before computing the change, because it best explains why that fails, and
+  /// afterwards, because the expressions of SET can show one.
   private SqlStore.Change changeOf(Row row, boolean isWriting) {
     mistakes.requireNoneIn(row, isWriting);
     SqlStore.Change result = change.apply(row);
