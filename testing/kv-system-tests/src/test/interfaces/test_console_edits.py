@@ -15,7 +15,7 @@ def keyspaces(cluster):
     available = (f"keyspace create {name} --mode available --policy {policy}" for name, policy in POLICIES.items())
     cluster.run("kv", "\n".join(["keyspace create strong", *available]))
     for name in POLICIES:
-        until(lambda: cluster.attempt(f"curl -f {cluster.url}/api/v1/kv/range?keyspace={name}").returncode == 0)
+        until(lambda name=name: cluster.attempt(f"curl -f {cluster.url}/api/v1/kv/range?keyspace={name}").returncode == 0)
     yield
     cluster.run("kv", "\n".join(f"keyspace drop {name}" for name in ["strong", *POLICIES]))
 

@@ -5,7 +5,19 @@ import subprocess
 import time
 
 import pytest
-from browsing import click, follow, held, names, open_key, question, review, row, shows, sql, value
+from browsing import (
+    click,
+    follow,
+    held,
+    names,
+    open_key,
+    question,
+    review,
+    row,
+    shows,
+    sql,
+    value,
+)
 from conftest import ROOT, Cluster, until
 from playwright.sync_api import expect
 
