@@ -60,9 +60,11 @@ class Controls(unittest.TestCase):
 
     def test_another_version(self) -> None:
         version = versions.of(FILES)
-        paths = ("kv-cli/pom.xml", "deploy/samples/load-job.yaml", "docs/start/install.md", "helm/kv-cluster/Chart.yaml", "CHANGELOG.md")
+        paths = ("kv-cli/pom.xml", "deploy/samples/load-job.yaml", "docs/start/install.md", "helm/kv-cluster/Chart.yaml")
         changed = {path: FILES[path].replace(version, f"{version}-SNAPSHOT", 1) for path in paths}
         self.finds(changed, *paths)
+        heading = f"\n## {version}"
+        self.finds({"CHANGELOG.md": FILES["CHANGELOG.md"].replace(heading, f"{heading}-SNAPSHOT")}, "CHANGELOG.md")
         self.finds({"clients/control/pyproject.toml": '[project]\nversion = "0.0.9"'}, "toml:2: the version is 0.0.9")
 
     def test_a_stale_reference(self) -> None:
