@@ -71,7 +71,8 @@ def exported(page):
 def held(page, pattern, action):
     """Does the action, and returns its request, which has no answer until the test says so."""
     routes = []
-    page.route(pattern, lambda route: routes.append(route), times=1)
+    # The handler stays, because without any, the next request makes Playwright release the held one.
+    page.route(pattern, lambda route: route.fallback() if routes else routes.append(route))
     action()
     until(lambda: page.evaluate("true") and routes)
     return routes[0]
