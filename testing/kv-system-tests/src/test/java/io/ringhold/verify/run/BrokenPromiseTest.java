@@ -9,7 +9,7 @@ class BrokenPromiseTest {
   @Test
   void promisesAreChosenByNumberAndAnUnknownOneIsRefused() {
     assertThat(BrokenPromise.chosen("2,12")).map(BrokenPromise::number).containsExactly(2, 12);
-    assertThat(BrokenPromise.chosen("all")).hasSize(14);
-    assertThatThrownBy(() -> BrokenPromise.chosen("2,15")).hasMessageContaining("not '15'");
+    assertThat(BrokenPromise.chosen("all")).hasSize(15);
+    assertThatThrownBy(() -> BrokenPromise.chosen("2,16")).hasMessageContaining("not '16'");
   }
 }
