@@ -76,10 +76,9 @@ func (s Store[V]) countOnce(ctx context.Context) (count int, err error) {
 	}
 	request := &api.CountRequest{Keyspace: s.keys.name}
 	request.Start, request.End = s.keys.bounds()
-	if choice := snapshotChoice(ctx); choice != nil && *choice {
+	var demands bool
+	if demands, request.NoSnapshot = snapshotChoice(ctx); demands {
 		request.Snapshot = new("")
-	} else {
-		request.NoSnapshot = choice != nil
 	}
 	for {
 		step, err := call(ctx, s.keys.client, policy{patience: longPatience}, api.KvClient.Count, request)

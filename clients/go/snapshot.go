@@ -14,13 +14,12 @@ type snapshotKey struct{}
 // or do not. Otherwise counts do, and so does a SELECT that aggregates, groups or sorts. Without a
 // snapshot they pause no writes, but may see half a transaction.
 func WithSnapshot(ctx context.Context, snapshot bool) context.Context {
-	return context.WithValue(ctx, snapshotKey{}, &snapshot)
+	return context.WithValue(ctx, snapshotKey{}, snapshot)
 }
 
-// snapshotChoice returns nil if the caller has made no choice.
-func snapshotChoice(ctx context.Context) *bool {
-	choice, _ := ctx.Value(snapshotKey{}).(*bool)
-	return choice
+func snapshotChoice(ctx context.Context) (demands, declines bool) {
+	snapshot, chosen := ctx.Value(snapshotKey{}).(bool)
+	return snapshot, chosen && !snapshot
 }
 
 // An openSnapshot ends a snapshot that is not read to its end. Otherwise the nodes would keep its

@@ -49,7 +49,7 @@ func (c *Client) SQLPages(ctx context.Context, statement string, parameters ...a
 			yield(Result{}, err)
 			return
 		}
-		request.Snapshot = snapshotChoice(ctx)
+		request.Snapshot, request.NoSnapshot = snapshotChoice(ctx)
 		ctx, cancel := context.WithCancel(ctx)
 		defer cancel()
 		snapshot := openSnapshot{client: c}

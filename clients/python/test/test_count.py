@@ -37,5 +37,5 @@ def test_the_snapshot_can_be_declined(cluster: FakeCluster, client: Client, stor
     for choice in (None, False, True):
         client.sql("SELECT COUNT(*) FROM default", snapshot=choice)
     assert cluster.requests["Count"][0].no_snapshot
-    sent = [request.snapshot if request.HasField("snapshot") else None for request in cluster.requests["Sql"]]
-    assert sent == [None, False, True]
+    sent = [(request.snapshot, request.no_snapshot) for request in cluster.requests["Sql"]]
+    assert sent == [(False, False), (False, True), (True, False)]

@@ -2453,11 +2453,13 @@ type SqlRequest struct {
 	Cursor string `protobuf:"bytes,2,opt,name=cursor,proto3" json:"cursor,omitempty"`
 	// Send one value for each ? in the statement, in their order. A node that does not know them refuses the ?.
 	Parameters []*SqlValue `protobuf:"bytes,3,rep,name=parameters,proto3" json:"parameters,omitempty"`
-	// Whether a SELECT reads one snapshot in all its calls. If it is not set, those that aggregate, group or sort a STRONG keyspace do.
-	Snapshot *bool `protobuf:"varint,4,opt,name=snapshot,proto3,oneof" json:"snapshot,omitempty"`
+	// A SELECT reads one snapshot in all its calls. One that aggregates, groups or sorts a STRONG keyspace does so without being asked.
+	Snapshot bool `protobuf:"varint,4,opt,name=snapshot,proto3" json:"snapshot,omitempty"`
 	// Ends the snapshot of the cursor, and reads nothing. Add it to the next call of a SELECT that you leave early.
 	// An older node ignores it, and answers that call.
-	EndSnapshot   bool `protobuf:"varint,5,opt,name=end_snapshot,json=endSnapshot,proto3" json:"end_snapshot,omitempty"`
+	EndSnapshot bool `protobuf:"varint,5,opt,name=end_snapshot,json=endSnapshot,proto3" json:"end_snapshot,omitempty"`
+	// Declines the snapshot that a SELECT takes if `snapshot` is not set.
+	NoSnapshot    bool `protobuf:"varint,6,opt,name=no_snapshot,json=noSnapshot,proto3" json:"no_snapshot,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2514,8 +2516,8 @@ func (x *SqlRequest) GetParameters() []*SqlValue {
 }
 
 func (x *SqlRequest) GetSnapshot() bool {
-	if x != nil && x.Snapshot != nil {
-		return *x.Snapshot
+	if x != nil {
+		return x.Snapshot
 	}
 	return false
 }
@@ -2523,6 +2525,13 @@ func (x *SqlRequest) GetSnapshot() bool {
 func (x *SqlRequest) GetEndSnapshot() bool {
 	if x != nil {
 		return x.EndSnapshot
+	}
+	return false
+}
+
+func (x *SqlRequest) GetNoSnapshot() bool {
+	if x != nil {
+		return x.NoSnapshot
 	}
 	return false
 }
@@ -5223,17 +5232,18 @@ const file_ringhold_v1_kv_proto_rawDesc = "" +
 	"\x04edit\x18\a \x01(\v2\x19.ringhold.v1.EditResponseH\x00R\x04edit\x12,\n" +
 	"\x03txn\x18\b \x01(\v2\x18.ringhold.v1.TxnResponseH\x00R\x03txnB\n" +
 	"\n" +
-	"\bresponse\"\xca\x01\n" +
+	"\bresponse\"\xd9\x01\n" +
 	"\n" +
 	"SqlRequest\x12\x1c\n" +
 	"\tstatement\x18\x01 \x01(\tR\tstatement\x12\x16\n" +
 	"\x06cursor\x18\x02 \x01(\tR\x06cursor\x125\n" +
 	"\n" +
 	"parameters\x18\x03 \x03(\v2\x15.ringhold.v1.SqlValueR\n" +
-	"parameters\x12\x1f\n" +
-	"\bsnapshot\x18\x04 \x01(\bH\x00R\bsnapshot\x88\x01\x01\x12!\n" +
-	"\fend_snapshot\x18\x05 \x01(\bR\vendSnapshotB\v\n" +
-	"\t_snapshot\"\x8b\x02\n" +
+	"parameters\x12\x1a\n" +
+	"\bsnapshot\x18\x04 \x01(\bR\bsnapshot\x12!\n" +
+	"\fend_snapshot\x18\x05 \x01(\bR\vendSnapshot\x12\x1f\n" +
+	"\vno_snapshot\x18\x06 \x01(\bR\n" +
+	"noSnapshot\"\x8b\x02\n" +
 	"\vSqlResponse\x12\x18\n" +
 	"\acolumns\x18\x01 \x03(\tR\acolumns\x120\n" +
 	"\x04rows\x18\x02 \x03(\v2\x1c.ringhold.v1.SqlResponse.RowR\x04rows\x12\x12\n" +
@@ -5600,7 +5610,6 @@ func file_ringhold_v1_kv_proto_init() {
 	}
 	file_ringhold_v1_kv_proto_msgTypes[26].OneofWrappers = []any{}
 	file_ringhold_v1_kv_proto_msgTypes[28].OneofWrappers = []any{}
-	file_ringhold_v1_kv_proto_msgTypes[31].OneofWrappers = []any{}
 	file_ringhold_v1_kv_proto_msgTypes[33].OneofWrappers = []any{
 		(*SqlValue_Flag)(nil),
 		(*SqlValue_Integer)(nil),

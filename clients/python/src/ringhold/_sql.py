@@ -37,7 +37,8 @@ async def run(calls: Calls, statement: str, parameters: Sequence[Parameter], sna
     is_one_list = len(parameters) == 1 and isinstance(parameters[0], list)
     if is_one_list and not takes_one_array(statement):
         raise TypeError(f"nothing was sent: {UNPACK}")
-    request = wire.SqlRequest(statement=statement, parameters=map(encode, parameters), snapshot=snapshot)
+    request = wire.SqlRequest(statement=statement, parameters=map(encode, parameters))
+    request.snapshot, request.no_snapshot = snapshot is True, snapshot is False
     calls = replace(calls, attempt_timeout=calls.timeout * 3 / 4)  # a node works on one call for about 2 s
     calls = calls.together()
     send = calls.read if ONLY_READS.match(statement) else calls.write_without_identity

@@ -501,18 +501,20 @@ class PipelineResponse(_message.Message):
     def __init__(self, responses: _Optional[_Iterable[_Union[PipelineResponse.One, _Mapping]]] = ..., busy: _Optional[bool] = ...) -> None: ...
 
 class SqlRequest(_message.Message):
-    __slots__ = ("statement", "cursor", "parameters", "snapshot", "end_snapshot")
+    __slots__ = ("statement", "cursor", "parameters", "snapshot", "end_snapshot", "no_snapshot")
     STATEMENT_FIELD_NUMBER: _ClassVar[int]
     CURSOR_FIELD_NUMBER: _ClassVar[int]
     PARAMETERS_FIELD_NUMBER: _ClassVar[int]
     SNAPSHOT_FIELD_NUMBER: _ClassVar[int]
     END_SNAPSHOT_FIELD_NUMBER: _ClassVar[int]
+    NO_SNAPSHOT_FIELD_NUMBER: _ClassVar[int]
     statement: str
     cursor: str
     parameters: _containers.RepeatedCompositeFieldContainer[SqlValue]
     snapshot: bool
     end_snapshot: bool
-    def __init__(self, statement: _Optional[str] = ..., cursor: _Optional[str] = ..., parameters: _Optional[_Iterable[_Union[SqlValue, _Mapping]]] = ..., snapshot: _Optional[bool] = ..., end_snapshot: _Optional[bool] = ...) -> None: ...
+    no_snapshot: bool
+    def __init__(self, statement: _Optional[str] = ..., cursor: _Optional[str] = ..., parameters: _Optional[_Iterable[_Union[SqlValue, _Mapping]]] = ..., snapshot: _Optional[bool] = ..., end_snapshot: _Optional[bool] = ..., no_snapshot: _Optional[bool] = ...) -> None: ...
 
 class SqlResponse(_message.Message):
     __slots__ = ("columns", "rows", "read", "changed", "cursor", "notices", "snapshot")

@@ -37,7 +37,7 @@ record SqlPager(Function<SqlRequest, SqlResponse> node) {
   }
 
   SqlSummary withoutSnapshot(String statement, List<?> parameters, Consumer<SqlResult> pages) {
-    return new SqlPager(request -> node.apply(request.toBuilder().setSnapshot(false).build()))
+    return new SqlPager(request -> node.apply(request.toBuilder().setNoSnapshot(true).build()))
         .of(statement, parameters, pages);
   }
 

@@ -150,7 +150,7 @@ class StatementsTest extends OnSecureNode {
         SqlRequest.newBuilder().setStatement("SELECT SUM(n) FROM default WHERE key LIKE 'sum/%'");
 
     assertThat(kv.sql(sum.build()).getSnapshot()).isTrue();
-    assertThat(kv.sql(sum.setSnapshot(false).build()).getSnapshot()).isFalse();
+    assertThat(kv.sql(sum.setNoSnapshot(true).build()).getSnapshot()).isFalse();
   }
 
   @Test

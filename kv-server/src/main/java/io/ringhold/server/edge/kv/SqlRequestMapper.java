@@ -20,7 +20,7 @@ final class SqlRequestMapper {
         sql.getStatement(),
         parameters,
         sql.getCursor(),
-        sql.hasSnapshot() ? sql.getSnapshot() : null);
+        (sql.getSnapshot() || sql.getNoSnapshot()) ? Boolean.valueOf(sql.getSnapshot()) : null);
   }
 
   private static Value value(SqlValue wire) {
