@@ -99,6 +99,8 @@ record StoredData(Path directory) {
       // Passwords are checked only over TLS. All other questions do without.
       node.set("RINGHOLD_TLS_DIR", certificates.toString());
       node.set("RINGHOLD_PLAINTEXT", "send");
+      // This is the upgrade step for nodes whose peers may not be on loopback.
+      node.set("RINGHOLD_ALLOW_UNAUTHENTICATED", "true");
       node.start();
       String endpoint = ProcessCluster.endpoint(node);
       connectTo.add(endpoint.replace(address, hosts.get(connectTo.size())) + "=" + endpoint);
