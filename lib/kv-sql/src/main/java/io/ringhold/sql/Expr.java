@@ -90,6 +90,8 @@ sealed interface Expr {
     UPPER,
     JSON,
     TYPE,
-    OPTIONAL
+    OPTIONAL,
+    /// The bytes of a group's key, as [Column#KEY_BYTES] gives those of a row's key.
+    AS_KEY
   }
 }

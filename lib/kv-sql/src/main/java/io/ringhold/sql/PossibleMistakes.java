@@ -54,7 +54,7 @@ final class PossibleMistakes {
         switch (function) {
           case OPTIONAL -> paths.forEach(optional::add);
           case IS_NULL, COALESCE -> paths.filter(targets::contains).forEach(optional::add);
-          case AND, OR, NOT, LENGTH, LOWER, UPPER, JSON, TYPE -> {}
+          case AND, OR, NOT, LENGTH, LOWER, UPPER, JSON, TYPE, AS_KEY -> {}
         }
       }
     }

@@ -227,6 +227,7 @@ final class Row {
       case JSON -> unlessNull(first, value -> Value.of(JsonText.parse(value.bytes())));
       case TYPE -> Value.of(type(compute(first)));
       case OPTIONAL -> compute(first);
+      case AS_KEY -> new Value.Text(compute(first).asKey());
     };
   }
 

@@ -173,6 +173,8 @@ final class SelectParser {
           new Expr.Like(ofGroup(text, by), ofGroup(pattern, by), escape);
       case Expr.Call(var function, var arguments) ->
           new Expr.Call(function, ofGroup(arguments, by));
+      case Expr.Column.KEY_BYTES ->
+          new Expr.Call(Expr.Function.AS_KEY, ofGroup(Expr.Column.KEY, by));
       case Expr.Column _, Expr.Member _ ->
           throw SqlException.invalid(
               "each column must be in GROUP BY with the same spelling, or inside COUNT, SUM, AVG, MIN or MAX. If you mean a result column that is named like a member or a built-in column, give it another name");

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -32,6 +33,8 @@ class NamesTest {
           SELECT -price AS price FROM t ORDER BY price + 0                      ~ -6; -8; -14
           SELECT price, -price AS price FROM t ORDER BY (price) LIMIT 1         ~ 14|-14
           SELECT -price AS key FROM t ORDER BY key || ''                        ~ -6; -8; -14
+          SELECT -price AS key FROM t GROUP BY price, key HAVING key > 'a'      ~ -8; -14
+          SELECT key LIKE 'b%' FROM t GROUP BY key HAVING 'c' <> key            ~ false; true
           SELECT -price 'minus' FROM t ORDER BY minus                           ~ -14; -8; -6
           SELECT -price FROM t ORDER BY (+1)                                    ~ -14; -8; -6
           SELECT t.key, all, "all" - 1 FROM t WHERE T.KEY = 'a'                 ~ a|1|0
@@ -39,6 +42,14 @@ class NamesTest {
   void aNameMeansWhatItMeansInSqlite(String select, String rows) throws Exception {
     assertThat(store.run(select)).isEqualTo(rows);
     assertThat(store.notices).isEmpty();
+  }
+
+  /// SQLite reads the key here too, but to it every text is greater than every number.
+  @Test
+  void aResultColumnDoesNotMakeTheKeyANumber() throws Exception {
+    assertThat(store.run("SELECT price AS key FROM t GROUP BY price, key HAVING key > 2"))
+        .isEmpty();
+    assertThat(store.notices).singleElement().asString().contains("different types");
   }
 
   @ParameterizedTest
@@ -51,6 +62,7 @@ class NamesTest {
           SELECT COUNT(*) AS size FROM t GROUP BY price HAVING size > 1         ~ value.size
           SELECT price AS size FROM t ORDER BY -size                            ~ value.size
           SELECT SUM(price) AS price FROM t GROUP BY size HAVING price > 1      ~ another name
+          SELECT size FROM t GROUP BY size HAVING key > 'a'                     ~ GROUP BY
           SELECT price * 2 AS twice FROM t WHERE twice > 1                      ~ Repeat its expression
           SELECT size AS s FROM t GROUP BY size HAVING SUM(s) > 1               ~ Repeat its expression
           SELECT price - NOT size = 1 FROM t                                    ~ parentheses

@@ -26,6 +26,9 @@ class SqlTest {
     assertThat(store.run("select key from default where key between -1 and 2 order by key desc;"))
         .isEqualTo("2; -1");
     assertThat(store.rowsRead).isEqualTo(2);
+    assertThat(store.run("SELECT key FROM default GROUP BY key HAVING key > 'z'"))
+        .isEqualTo(store.run("SELECT key FROM default WHERE key > 'z'"))
+        .isEqualTo("-1; 2; 10");
   }
 
   @Test
