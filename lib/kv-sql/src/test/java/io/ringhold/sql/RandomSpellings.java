@@ -61,16 +61,24 @@ record RandomSpellings(Random random) {
             + (groups ? any("COUNT(*)", "SUM($)", "MAX($)") : any("$", "$ * 2", "t.key"))
                 .replace("$", member())
             + alias(second);
-    String having = any("", " HAVING $ > 2", " HAVING SUM($) > 9", " HAVING $ % 2");
-    return new Pair(
-        "SELECT %s%s FROM t%s%s ORDER BY %s%s, 1, 2"
+    Pair having = groups ? having(name.get()) : new Pair("");
+    return having.in(
+        "SELECT %s%s FROM t%s%s$ ORDER BY %s%s, 1, 2"
             .formatted(
                 groups ? "" : any("", "", "DISTINCT "),
                 columns,
                 any("", "", " WHERE " + name.get() + " % 2 = 0"),
-                groups ? " GROUP BY " + some(2, ", ", term) + having.replace("$", name.get()) : "",
+                groups ? " GROUP BY " + some(2, ", ", term) : "",
                 term.get(),
                 any("", " DESC")));
+  }
+
+  /// The name can be that of the key, so a text may be compared with a number.
+  private Pair having(String name) {
+    String bound = any("2", "2", "'k4'");
+    return random.nextInt(4) == 0
+        ? new Pair(name + " > " + bound, compared(name, ">", bound)).in(" HAVING $")
+        : new Pair(name).in(any("", " HAVING SUM($) > 9", " HAVING $ % 2"));
   }
 
   private String alias(String name) {
@@ -81,7 +89,10 @@ record RandomSpellings(Random random) {
   Pair spellings() {
     String expression = operand();
     for (int left = random.nextInt(4); left > 0; left--) {
-      expression += any(" ", " ", " ", "", "\n", " -- or\n") + operation();
+      String next = operation();
+      // A double and a decimal round other quotients differently: to SQLite, 2e0 / 6 * 6 is 2.
+      boolean dividesFraction = expression.contains("2e0") && next.startsWith("/");
+      expression += any(" ", " ", " ", "", "\n", " -- or\n") + (dividesFraction ? "/ 2" : next);
     }
     String statement =
         any(
