@@ -360,7 +360,7 @@ final class NodeBoot {
   private Requests requests(Member self, Parts parts, MetaGroup meta, AvailableNode available) {
     ClusterView view = parts.view();
     Time time = Time.SYSTEM;
-    LongSupplier nowMs = () -> System.currentTimeMillis() - parts.raft().clockAhead().toMillis();
+    LongSupplier nowMs = parts.raft()::nowMs;
     var router = new Router(self.name(), view, parts.raft());
     var shards =
         new ShardDispatcher(

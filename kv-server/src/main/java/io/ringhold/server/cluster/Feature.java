@@ -64,7 +64,9 @@ public enum Feature {
   IDEMPOTENCY_KEYS(13),
 
   /// One pinned read view serves several snapshots. Older builds would pin it for only one of them.
-  SHARED_SNAPSHOTS(13);
+  SHARED_SNAPSHOTS(13),
+  /// The meta group keeps the replaced catalogs. Older builds would change a catalog without that.
+  CATALOG_HISTORY(13);
 
   private final int level;
 

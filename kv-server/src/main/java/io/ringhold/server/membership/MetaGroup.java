@@ -22,6 +22,7 @@ import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -119,7 +120,9 @@ public final class MetaGroup {
   void found(ClusterState first, Deadline deadline) throws InterruptedException {
     Replica replica = replica();
     if (replica != null && readAsLeader(replica, deadline) instanceof Read.Nothing) {
-      var _ = write(replica, first, new Condition.IfAbsent(), deadline);
+      var _ =
+          replica.write(
+              new Command.Write(null, List.of(put(first, new Condition.IfAbsent()))), deadline);
     }
   }
 
@@ -150,7 +153,8 @@ public final class MetaGroup {
           if (next.epoch() == state.epoch()) {
             return new Result.Done(state);
           }
-          Result swapped = swapped(replica, version, AvailablePlacement.follow(next), deadline);
+          Result swapped =
+              swapped(replica, state, version, AvailablePlacement.follow(next), deadline);
           if (swapped instanceof Result.Done) {
             ClusterChangeSummary.between(state, next).forEach(line -> LOG.log(Level.INFO, line));
           }
@@ -165,9 +169,12 @@ public final class MetaGroup {
 
   /// Writes `next` by compare-and-set on `version`. Returns null if the stored version differs.
   private @Nullable Result swapped(
-      Replica replica, long version, ClusterState next, Deadline deadline)
+      Replica replica, ClusterState stored, long version, ClusterState next, Deadline deadline)
       throws InterruptedException {
-    return switch (write(replica, next, new Condition.IfVersion(version), deadline)) {
+    List<Operation> operations = new ArrayList<>();
+    operations.add(put(next, new Condition.IfVersion(version)));
+    CatalogHistory.row(stored, next, raft.nowMs()).ifPresent(operations::add);
+    return switch (replica.write(new Command.Write(null, operations), deadline)) {
       case Outcome.Written _ -> {
         view.offer(next);
         yield new Result.Done(next);
@@ -179,12 +186,24 @@ public final class MetaGroup {
     };
   }
 
-  private static Outcome write(
-      Replica replica, ClusterState next, Condition condition, Deadline deadline)
+  private static Operation put(ClusterState next, Condition condition) {
+    return new Operation.Put(KEY, Bytes.utf8(ClusterStateCodec.encode(next)), condition);
+  }
+
+  /// Returns the catalogs from an epoch on, up to that of `present`; empty if the read fails.
+  ///
+  /// @param present a document that [#confirmed] has returned, after the time `atMs`
+  public Optional<List<CatalogHistory.Period>> catalogs(
+      long fromEpoch, ClusterState present, long atMs, Deadline deadline)
       throws InterruptedException {
-    Bytes document = Bytes.utf8(ClusterStateCodec.encode(next));
-    return replica.write(
-        new Command.Write(null, List.of(new Operation.Put(KEY, document, condition))), deadline);
+    return replica() instanceof Replica replica
+            && replica.read(
+                    CatalogHistory.query(fromEpoch, present),
+                    new ReadLevel.Linearizable(),
+                    deadline)
+                instanceof QueryResult.Page page
+        ? Optional.of(CatalogHistory.periods(page, present, atMs))
+        : Optional.empty();
   }
 
   /// Reads the document from a replica, and updates the node's [ClusterView] if it is newer.

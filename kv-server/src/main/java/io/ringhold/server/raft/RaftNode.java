@@ -379,6 +379,11 @@ public final class RaftNode implements AutoCloseable {
     return clocks.ahead();
   }
 
+  /// Returns the time of the cluster: this node's, without what its clock is known to be ahead.
+  public long nowMs() {
+    return System.currentTimeMillis() - clockAhead().toMillis();
+  }
+
   /// Returns how many writes and transaction steps have waited for a lock since the node started.
   public long conflicts() {
     return conflicts.sum();

@@ -3,8 +3,10 @@ package io.ringhold.server.edge.admin;
 import io.grpc.Metadata;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.MetadataUtils;
+import io.ringhold.api.admin.v1.AccessRequest;
 import io.ringhold.api.admin.v1.AccessResponse;
 import io.ringhold.api.admin.v1.AddPasswordRequest;
+import io.ringhold.api.admin.v1.Catalog;
 import io.ringhold.api.admin.v1.ChangeResponse;
 import io.ringhold.api.admin.v1.DropRoleRequest;
 import io.ringhold.api.admin.v1.DropUserRequest;
@@ -29,6 +31,7 @@ import io.ringhold.server.edge.calls.CallRunner;
 import io.ringhold.server.edge.calls.EpochSyncInterceptor;
 import io.ringhold.server.edge.calls.MetaLeaderRouter;
 import io.ringhold.server.failure.Errors;
+import io.ringhold.server.membership.CatalogHistory;
 import io.ringhold.server.membership.ParallelCalls;
 import io.ringhold.server.node.ServingNode;
 import io.ringhold.server.time.Deadline;
@@ -47,8 +50,36 @@ public final class AccessCalls {
 
   private AccessCalls() {}
 
-  public static AccessResponse list(ServingNode node) throws InterruptedException {
+  public static AccessResponse list(ServingNode node, AccessRequest request)
+      throws InterruptedException {
+    long nowMs = node.raft().nowMs();
     ClusterState state = ClusterStateMapper.confirmed(node);
+    AccessResponse.Builder response = describe(state);
+    if (request.getCatalogsFromEpoch() > 0) {
+      node.meta()
+          .catalogs(request.getCatalogsFromEpoch(), state, nowMs, CallRunner.deadline())
+          .orElseThrow(() -> Errors.metaUnavailable("the earlier catalogs could not be read"))
+          .forEach(period -> response.addCatalogs(catalog(period)));
+    }
+    return response.build();
+  }
+
+  private static Catalog.Builder catalog(CatalogHistory.Period period) {
+    ClusterState state = period.state();
+    AccessResponse.Builder access = describe(state);
+    var catalog =
+        Catalog.newBuilder()
+            .setFromMs(period.fromMs())
+            .setUntilMs(period.untilMs())
+            .addAllRoles(access.getRolesList())
+            .addAllUsers(access.getUsersList());
+    state.keyspaces().stream()
+        .filter(keyspace -> !keyspace.dropped())
+        .forEach(keyspace -> catalog.addKeyspaces(ClusterStateMapper.keyspace(state, keyspace)));
+    return catalog;
+  }
+
+  private static AccessResponse.Builder describe(ClusterState state) {
     AccessPolicy access = state.access();
     AccessResponse.Builder response = AccessResponse.newBuilder().setEpoch(state.epoch());
     new TreeMap<>(access.roles())
@@ -66,7 +97,7 @@ public final class AccessCalls {
                     .setOperationsPerSecond(user.quota().operationsPerSecond())
                     .setBytesPerSecond(user.quota().bytesPerSecond())
                     .setPasswords(user.passwords().size())));
-    return response.build();
+    return response;
   }
 
   private static io.ringhold.api.admin.v1.Grant grant(Grant grant) {

@@ -112,7 +112,7 @@ public class AdminService implements BindableService {
             .atMetaLeader(AdminGrpc.getLimitKeyspaceMethod(), KeyspaceCalls::limit)
             .atMetaLeader(AdminGrpc.getSetKeyspaceQuotaMethod(), KeyspaceCalls::setQuota)
             .atMetaLeader(AdminGrpc.getSetQuorumsMethod(), KeyspaceCalls::setQuorums)
-            .atMetaLeader(AdminGrpc.getAccessMethod(), (node, _) -> AccessCalls.list(node))
+            .atMetaLeader(AdminGrpc.getAccessMethod(), AccessCalls::list)
             .atMetaLeader(AdminGrpc.getSetRoleMethod(), AccessCalls::setRole)
             .atMetaLeader(AdminGrpc.getDropRoleMethod(), AccessCalls::dropRole)
             .atMetaLeader(AdminGrpc.getSetUserMethod(), AccessCalls::setUser)

@@ -67,9 +67,7 @@ record ClusterEndpoints(NodeHolder nodes) {
 
   ApiResponse access() throws InterruptedException {
     return reply(
-        AdminGrpc.getAccessMethod(),
-        AccessRequest.getDefaultInstance(),
-        (node, _) -> AccessCalls.list(node));
+        AdminGrpc.getAccessMethod(), AccessRequest.getDefaultInstance(), AccessCalls::list);
   }
 
   ApiResponse describe() throws InterruptedException {

@@ -47,6 +47,7 @@ final class AuditedFields {
       Available policy quorums
       Quorums n r w
       KeyspaceSize bytes keys
+      AccessRequest catalogs_from_epoch
       SetRoleRequest role epoch
       DropRoleRequest name epoch
       Role name grants
