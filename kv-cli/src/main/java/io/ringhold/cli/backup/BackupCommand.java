@@ -52,6 +52,11 @@ public final class BackupCommand {
     return warning -> console.say("kv: " + warning);
   }
 
+  /// Says what the replayed data lacks, and returns the exit code for that.
+  static int warnOfLacks(Console console, Replay replay) {
+    return Math.max(warnOfMoment(console, replay), warnOfLeftOut(console, replay));
+  }
+
   /// Warns if the replayed data may lack writes or keys. Returns [BackupExitCodes#incomplete] if
   /// the source cluster was itself being restored at the replayed time, and otherwise 0.
   static int warnOfMoment(Console console, Replay replay) {

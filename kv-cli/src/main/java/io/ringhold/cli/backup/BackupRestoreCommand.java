@@ -8,7 +8,6 @@ import io.ringhold.tooling.console.Console;
 import io.ringhold.tooling.console.Failure;
 import io.ringhold.tooling.console.Units;
 import java.io.IOException;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -58,35 +57,20 @@ final class BackupRestoreCommand extends ClientCommand {
         var client = connection.open();
         var steps = new StepPrinter(console)) {
       var _ = client.clusterMap(); // fails before the long download
-      try (var replay = moment.replay(repository, selection, steps);
+      try (var replay =
+              Replay.of(repository, moment.of(repository), selection, moment.scratch(), steps);
           var _ =
               Interruption.then(() ->
                   console.say(
                       "kv: the restore is unfinished; repeat the command and add --backup %s --to %s"
                           .formatted(replay.backupId(), replay.to())))) {
-        int exitCode = BackupCommand.warnOfMoment(console, replay);
         long keys = Restore.run(replay, selection, client, steps, BackupCommand.warnings(console));
-        warnOfAvailableKeyspaces(replay);
         printResult(
             BackupCommand.json(replay).with("keys", keys),
             "restored the data of %s from backup %s; keys: %s"
                 .formatted(replay.at(), replay.backupId(), Units.count(keys)));
-        return keyspace == null
-            ? Math.max(exitCode, BackupCommand.warnOfLeftOut(console, replay))
-            : exitCode;
+        return BackupCommand.warnOfLacks(console, replay);
       }
-    }
-  }
-
-  private void warnOfAvailableKeyspaces(Replay replay) {
-    List<String> older =
-        replay.available().stream()
-            .filter(name -> keyspace == null || keyspace.equals(name))
-            .toList();
-    if (!older.isEmpty() && replay.at().isAfter(replay.backupAt())) {
-      console.say(
-          "kv: these AVAILABLE keyspaces are restored from the backup of %s, without later writes: %s"
-              .formatted(replay.backupAt(), String.join(", ", older)));
     }
   }
 }

@@ -1,6 +1,6 @@
 package io.ringhold.cli.backup;
 
-import io.ringhold.backup.Restore;
+import io.ringhold.backup.Replay;
 import io.ringhold.tooling.console.Console;
 import io.ringhold.tooling.console.JsonOption;
 import java.io.IOException;
@@ -27,15 +27,13 @@ final class BackupVerifyCommand implements Callable<Integer> {
   public Integer call() throws IOException {
     try (var repository = location.open(console);
         var steps = new StepPrinter(console);
-        var replay = moment.replay(repository, Restore.Selection.ALL, steps)) {
+        var replay = Replay.of(repository, moment.of(repository), moment.scratch(), steps)) {
       console.line(
           output.json()
               ? BackupCommand.json(replay).toString()
               : "OK: the data of %s can be restored from backup %s"
                   .formatted(replay.at(), replay.backupId()));
-      return Math.max(
-          BackupCommand.warnOfMoment(console, replay),
-          BackupCommand.warnOfLeftOut(console, replay));
+      return BackupCommand.warnOfLacks(console, replay);
     }
   }
 }

@@ -3,7 +3,6 @@ package io.ringhold.cli.backup;
 import io.ringhold.backup.KeyVersion;
 import io.ringhold.backup.Replay;
 import io.ringhold.backup.Repository;
-import io.ringhold.backup.Restore;
 import io.ringhold.tooling.console.Failure;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -39,13 +38,14 @@ final class MomentOption {
           "Needs room for two shards, and for the log since the backup (default: ${DEFAULT-VALUE}).")
   private Path scratch = Path.of(System.getProperty("java.io.tmpdir"));
 
-  Replay replay(Repository repository, Restore.Selection selection, StepPrinter steps)
-      throws IOException {
-    var moment =
-        to != null && SEGMENT.matcher(to).matches()
-            ? new Replay.Moment(backup, null, to)
-            : new Replay.Moment(backup, to == null ? null : time(to, repository));
-    return Replay.of(repository, moment, selection, scratch, steps);
+  Replay.Moment of(Repository repository) throws IOException {
+    return to != null && SEGMENT.matcher(to).matches()
+        ? new Replay.Moment(backup, null, to)
+        : new Replay.Moment(backup, to == null ? null : time(to, repository));
+  }
+
+  Path scratch() {
+    return scratch;
   }
 
   private static Instant time(String moment, Repository repository) throws IOException {

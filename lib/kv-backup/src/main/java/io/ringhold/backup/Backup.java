@@ -1,43 +1,31 @@
 package io.ringhold.backup;
 
-import com.google.protobuf.ByteString;
 import io.grpc.Context;
 import io.ringhold.api.admin.v1.AccessRequest;
 import io.ringhold.api.admin.v1.AccessResponse;
 import io.ringhold.api.admin.v1.ClusterResponse;
 import io.ringhold.api.admin.v1.HistoryPage;
 import io.ringhold.api.admin.v1.Keyspace;
-import io.ringhold.api.backup.v1.AvailableScan;
 import io.ringhold.api.backup.v1.Manifest;
-import io.ringhold.api.backup.v1.ScanPart;
 import io.ringhold.api.backup.v1.Segment;
-import io.ringhold.client.Entry;
-import io.ringhold.client.KvClient;
 import io.ringhold.client.KvClientOptions;
-import io.ringhold.client.KvException;
-import io.ringhold.client.Scan;
-import io.ringhold.client.ScanRange;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
-import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
 
 /// Makes one backup. Its manifest is written last, so an unfinished backup is never listed. The
 /// next attempt reuses the tables that it has uploaded.
-public final class Backup {
+public final class Backup implements AvailableCopy.Target {
   private static final DateTimeFormatter ID =
       DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss-", Locale.ROOT).withZone(ZoneOffset.UTC);
   private static final int ATTEMPTS = 3;
-  private static final int PART_BYTES = 4 << 20;
-  private static final Duration PAGE_TIMEOUT_MAX = Duration.ofSeconds(20);
   private static final Duration PAUSE_MAX = Duration.ofMillis(500);
 
   /// How long shards keep their change history for a backup, plus [#RECORD_PER_SHARD] per shard.
@@ -95,7 +83,7 @@ public final class Backup {
     repository.claimFor(first.getClusterId());
     markAsRunning(repository.clock.millis());
     // Before the checkpoints, so that nothing in the backup is newer than its moment.
-    scanAvailableKeyspaces(first);
+    new AvailableCopy(nodes, manifest, this, progress).scan(first);
     Manifest previous = repository.previous();
     long nowMs = repository.clock.millis();
     boolean digestsAll =
@@ -133,8 +121,8 @@ public final class Backup {
     return commit(manifest.build());
   }
 
-  /// Returns a fresh throttle. An old one would count the backup's own scans as client latency.
-  private BackupThrottle throttle(ClusterResponse cluster) throws InterruptedException {
+  @Override
+  public BackupThrottle throttle(ClusterResponse cluster) throws InterruptedException {
     return new BackupThrottle(rate, new ClientLatencyProbe(nodes, cluster));
   }
 
@@ -158,77 +146,11 @@ public final class Backup {
     }
   }
 
-  /// Copies the AVAILABLE keyspaces, and tries each unreadable one three times before leaving it
-  /// out. It retries here because running the command again would create a second backup.
-  private void scanAvailableKeyspaces(ClusterResponse cluster)
-      throws IOException, InterruptedException {
-    for (int attempt = 1; attempt <= ATTEMPTS; attempt++) {
-      for (Keyspace keyspace : cluster.getKeyspacesList()) {
-        if (Repository.lacks(manifest.build(), keyspace)) {
-          scan(keyspace, throttle(cluster)).ifPresent(manifest::addScans);
-        }
-      }
-    }
-  }
-
   /// Writes this backup's `running/` object, so that pruning keeps what it uploads or reuses.
   private void markAsRunning(long atMs) throws IOException {
     repository.write(
         Repository.RUNNING + manifest.getId(),
         manifest.clone().setTakenAtMs(atMs).build().toByteArray());
-  }
-
-  /// Copies an AVAILABLE keyspace by a client's scan, because no single replica has all writes.
-  /// Returns empty if too few replicas answer, so that the other keyspaces are still backed up.
-  private Optional<AvailableScan> scan(Keyspace keyspace, BackupThrottle throttle)
-      throws IOException, InterruptedException {
-    var saved = AvailableScan.newBuilder().setKeyspaceId(keyspace.getId());
-    Duration timeout =
-        Collections.min(List.of(nodes.options.deadline().multipliedBy(2), PAGE_TIMEOUT_MAX));
-    try (var client =
-            KvClient.connect(nodes.options.withDeadline(timeout)).inCluster(nodes.clusterId());
-        Scan scan = client.scan(keyspace.getName(), ScanRange.all())) {
-      while (scan.hasNext()) {
-        progress.accept(
-            "keyspace %s: copying part %d"
-                .formatted(keyspace.getName(), saved.getPartsCount() + 1));
-        String name =
-            "%s%s.keyspace-%d-%d"
-                .formatted(
-                    Repository.PARTS, manifest.getId(), keyspace.getId(), saved.getPartsCount());
-        throttle.run(
-            0,
-            () -> {
-              byte[] part = nextPart(scan).toByteArray();
-              write(name, part);
-              saved.addParts(name).setBytes(saved.getBytes() + part.length);
-              return part.length;
-            });
-      }
-    } catch (KvException e) {
-      if (e.kind() == KvException.Kind.UNAVAILABLE) {
-        progress.accept(
-            "keyspace %s could not be read: %s".formatted(keyspace.getName(), e.getMessage()));
-        return Optional.empty();
-      }
-      throw new IOException(e.getMessage(), e);
-    }
-    return Optional.of(saved.build());
-  }
-
-  private static ScanPart nextPart(Scan scan) {
-    var part = ScanPart.newBuilder();
-    for (long bytes = 0; bytes < PART_BYTES && scan.hasNext(); ) {
-      Entry entry = scan.next();
-      var saved =
-          ScanPart.Entry.newBuilder()
-              .setKey(ByteString.copyFrom(entry.key()))
-              .addAllValues(entry.values().stream().map(ByteString::copyFrom).toList())
-              .build();
-      part.addEntries(saved);
-      bytes += saved.getSerializedSize();
-    }
-    return part.build();
   }
 
   /// Stores the changes made since the shards' checkpoints, so that all shards can be restored to
@@ -247,10 +169,8 @@ public final class Backup {
       boolean isAligned = behindMs < 0 && (!hasMore || completeAtMs > presentMs);
       // While the backup only waits, it stores nothing, and reads the same changes again.
       if (isAligned || hasMore) {
-        String name =
-            Repository.PARTS + manifest.getId() + ".changes-" + manifest.getSegmentsCount();
-        write(name, segment.toByteArray());
-        manifest.addSegments(name);
+        manifest.addSegments(
+            writePart("changes-" + manifest.getSegmentsCount(), segment.toByteArray()));
         history.continueAfter(segment);
       }
       if (isAligned) {
@@ -283,9 +203,12 @@ public final class Backup {
             .formatted(aheadMs / 1_000));
   }
 
-  private void write(String name, byte[] content) throws IOException {
+  @Override
+  public String writePart(String suffix, byte[] content) throws IOException {
+    String name = Repository.PARTS + manifest.getId() + "." + suffix;
     repository.write(name, content);
     manifest.setUploadedBytes(manifest.getUploadedBytes() + content.length);
+    return name;
   }
 
   private Repository.Summary commit(Manifest whole) throws IOException {

@@ -37,7 +37,7 @@ final class OversizedKeys {
       return;
     }
     Map<Bytes, Integer> toSkip = new HashMap<>(fullKeys);
-    replay.forEachScanned(
+    replay.available.forEach(
         saved,
         "",
         put -> {

@@ -1,10 +1,8 @@
 package io.ringhold.backup;
 
-import com.google.protobuf.ByteString;
+import io.ringhold.api.admin.v1.AccessResponse;
 import io.ringhold.api.admin.v1.Keyspace;
-import io.ringhold.api.backup.v1.AvailableScan;
 import io.ringhold.api.backup.v1.Manifest;
-import io.ringhold.api.backup.v1.ScanPart;
 import io.ringhold.api.backup.v1.Segment;
 import io.ringhold.bytes.Bytes;
 import io.ringhold.bytes.KeyRange;
@@ -14,7 +12,6 @@ import io.ringhold.storage.Cursor;
 import io.ringhold.storage.Versioned;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -51,6 +48,7 @@ public final class Replay implements AutoCloseable {
   private boolean lacksMisdatedWrites;
   final List<SavedShard> shards = new ArrayList<>();
   final ShardRebuilder rebuilder;
+  final SavedAvailable available;
   private final Restore.Selection selection;
 
   /// The keyspaces that existed at the restore point, by name.
@@ -85,7 +83,8 @@ public final class Replay implements AutoCloseable {
     scratch = new ScratchEngine(scratchParent);
     try {
       openBackup();
-      checkScans();
+      available =
+          new SavedAvailable(repository, backup, point.untilMs(), selection, scratch, progress);
       List<Keyspace> afterwards = readLog();
       keepOnlySelected(afterwards);
       rebuilder = new ShardRebuilder(shards, progress);
@@ -132,12 +131,12 @@ public final class Replay implements AutoCloseable {
 
   /// Returns the names of the AVAILABLE keyspaces whose data is in the backup.
   public List<String> available() {
-    return names(keyspace -> Repository.scanOf(backup, keyspace).isPresent());
+    return names(keyspace -> keyspace.hasAvailable() && available.has(keyspace));
   }
 
   /// Returns the AVAILABLE keyspaces without data in the backup: created later, or unreadable.
   public List<String> leftOut() {
-    return names(keyspace -> Repository.lacks(backup, keyspace));
+    return names(keyspace -> keyspace.hasAvailable() && !available.has(keyspace));
   }
 
   /// Whether the backup lacks the data of an AVAILABLE keyspace that existed when it was taken.
@@ -202,35 +201,19 @@ public final class Replay implements AutoCloseable {
     }
   }
 
-  private void checkScans() throws IOException {
-    for (Keyspace keyspace : backup.getKeyspacesList()) {
-      if (selection.has(keyspace)) {
-        for (String part : parts(keyspace)) {
-          progress.accept("fetching " + part);
-          var _ = repository.read(part);
-        }
-      }
-    }
+  /// The roles and users of the restore point.
+  AccessResponse access() {
+    return backup.getAccess();
   }
 
-  /// Downloads all data of these keyspaces, so that restoring them needs the repository no more.
-  void fetchAll(List<Keyspace> selected) throws IOException {
+  /// Checks the objects of all shards, which a restore must do before it changes a key that exists.
+  void verify() throws IOException {
+    rebuilder.forEach(_ -> {});
+  }
+
+  /// Downloads all selected data, so that restoring it needs the repository no more.
+  void fetchAll() throws IOException {
     rebuilder.join();
-    for (Keyspace keyspace : selected) {
-      for (String part : parts(keyspace)) {
-        Files.write(local(part), repository.read(part));
-      }
-    }
-  }
-
-  private List<String> parts(Keyspace keyspace) {
-    return Repository.scanOf(backup, keyspace)
-        .orElse(AvailableScan.getDefaultInstance())
-        .getPartsList();
-  }
-
-  private Path local(String part) {
-    return scratch.directory.resolve(Path.of(part).getFileName());
   }
 
   private void checkShards(List<Keyspace> afterwards) throws IOException {
@@ -329,29 +312,6 @@ public final class Replay implements AutoCloseable {
 
   interface Puts {
     void add(Operation.Put put) throws InterruptedException;
-  }
-
-  /// Gives `puts` a put for each saved value of each key with this prefix in an AVAILABLE keyspace.
-  /// The log has no changes of such keys, so they are as they were at the backup.
-  void forEachScanned(Keyspace keyspace, String prefix, Puts puts)
-      throws IOException, InterruptedException {
-    ByteString start = ByteString.copyFromUtf8(prefix);
-    for (String part : Repository.scanOf(backup, keyspace).orElseThrow().getPartsList()) {
-      byte[] content =
-          Files.exists(local(part)) ? Files.readAllBytes(local(part)) : repository.read(part);
-      for (var entry : ScanPart.parseFrom(content).getEntriesList()) {
-        if (entry.getKey().startsWith(start)) {
-          for (ByteString value : entry.getValuesList()) {
-            puts.add(
-                new Operation.Put(
-                    entry.getKey().toByteArray(),
-                    value.toByteArray(),
-                    Condition.NONE,
-                    Duration.ZERO));
-          }
-        }
-      }
-    }
   }
 
   /// Returns a cursor over the keys with a prefix that have expired neither at the restore point

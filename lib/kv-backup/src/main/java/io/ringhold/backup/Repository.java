@@ -65,7 +65,7 @@ public final class Repository implements AutoCloseable {
           bytes,
           manifest.getUploadedBytes(),
           manifest.getKeyspacesList().stream()
-              .filter(keyspace -> lacks(manifest, keyspace))
+              .filter(keyspace -> SavedAvailable.lacks(manifest, keyspace))
               .map(Keyspace::getName)
               .toList(),
           RestoreMarker.among(manifest.getKeyspacesList()));
@@ -176,17 +176,6 @@ public final class Repository implements AutoCloseable {
     return file.getTable().isEmpty()
         ? PARTS + backup + "." + shard.getArc().getShard() + "." + file.getName()
         : TABLES + file.getTable();
-  }
-
-  static Optional<AvailableScan> scanOf(Manifest backup, Keyspace keyspace) {
-    return backup.getScansList().stream()
-        .filter(scan -> scan.getKeyspaceId() == keyspace.getId())
-        .findFirst();
-  }
-
-  /// Whether the keyspace is AVAILABLE and the backup has no copy of it. The log cannot supply it.
-  static boolean lacks(Manifest backup, Keyspace keyspace) {
-    return keyspace.hasAvailable() && scanOf(backup, keyspace).isEmpty();
   }
 
   static Set<String> objectsOf(Manifest manifest) {

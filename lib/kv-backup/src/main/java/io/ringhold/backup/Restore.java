@@ -114,12 +114,12 @@ public final class Restore {
 
   private long run() throws IOException, InterruptedException {
     List<Keyspace> keyspaces = selected();
-    requireBackup(); // the checks read it again
+    RestoreMarker.requireBackup(replay.repository, replay.backupId()); // the checks read it again
     prepare(keyspaces);
     String clusterId = catalog.nodes().cluster().getClusterId();
-    boolean isProtected = protectBackup(clusterId);
+    boolean isProtected = marker.protect(replay.repository, clusterId, warnings);
     if (!isProtected && selection.replaces()) {
-      replay.fetchAll(keyspaces); // else the keys could be deleted here, and then in the repository
+      replay.fetchAll(); // else the keys could be deleted here, and then in the repository
     }
     var _ = catalog.create(Keyspace.newBuilder().setName(marker.keyspace()).build());
     try {
@@ -141,30 +141,6 @@ public final class Restore {
     }
     oversized.requireAllComplete();
     return written;
-  }
-
-  /// Marks the backup as in use so that it is not pruned, waits for a running prune, and returns
-  /// true. If the marker cannot be written, as with read-only access, it warns and returns false.
-  private boolean protectBackup(String clusterId) throws IOException, InterruptedException {
-    try {
-      marker.write(replay.repository, clusterId);
-    } catch (IOException e) {
-      warnings.accept(
-          "backup %s is not protected from deletion. Keep it until this restore has finished. The cause: %s"
-              .formatted(replay.backupId(), e.getMessage()));
-      return false;
-    }
-    Retention.awaitEnd(replay.repository, progress);
-    requireBackup();
-    return true;
-  }
-
-  private void requireBackup() throws IOException {
-    if (!replay.repository.hasBackup(replay.backupId())) {
-      throw new BackupException(
-          "backup %s has just been deleted, so nothing was changed. Choose another one; see: kv backup list"
-              .formatted(replay.backupId()));
-    }
   }
 
   private void releaseBackup(String clusterId) {
@@ -261,7 +237,7 @@ public final class Restore {
       for (var target : targets.entrySet()) {
         var _ = catalog.limit(target.getValue(), target.getKey());
       }
-      catalog.addMissing(replay.backup.getAccess());
+      catalog.addMissing(replay.access());
     }
   }
 
@@ -297,7 +273,7 @@ public final class Restore {
     if (selection.keyspace() == null) {
       return replay.keyspaces.values().stream()
           .filter(keyspace -> !RestoreMarker.is(keyspace))
-          .filter(keyspace -> !Repository.lacks(replay.backup, keyspace))
+          .filter(keyspace -> !keyspace.hasAvailable() || replay.available.has(keyspace))
           .toList();
     }
     Keyspace one = replay.keyspaces.get(selection.keyspace());
@@ -306,7 +282,7 @@ public final class Restore {
           "at %s there was no keyspace '%s', only %s"
               .formatted(replay.at(), selection.keyspace(), replay.keyspaces.keySet()));
     }
-    if (Repository.lacks(replay.backup, one)) {
+    if (one.hasAvailable() && !replay.available.has(one)) {
       throw new BackupException(
           "backup %s lacks the AVAILABLE keyspace %s, so nothing was changed. Choose another one with --backup"
               .formatted(replay.backupId(), one.getName()));
@@ -345,7 +321,7 @@ public final class Restore {
     Map<Keyspace, Replay.Puts> strong = new LinkedHashMap<>();
     for (var check : limitChecks.entrySet()) {
       if (check.getKey().hasAvailable()) {
-        replay.forEachScanned(check.getKey(), selection.prefix(), check.getValue());
+        replay.available.forEach(check.getKey(), selection.prefix(), check.getValue());
       } else {
         strong.put(check.getKey(), check.getValue());
       }
@@ -394,7 +370,7 @@ public final class Restore {
       if (target.hasAvailable()
           && target.getAvailable().getPolicy() != Available.Policy.ADD_WINS_SET) {
         // Both come in the order of their keys.
-        replay.forEachScanned(
+        replay.available.forEach(
             keyspace, selection.prefix(), saved -> deleteBefore(saved.key(), left, writer));
       }
       while (left.hasNext()) {
@@ -418,7 +394,7 @@ public final class Restore {
   private void copyScanned(Keyspace keyspace, Keyspace target)
       throws IOException, InterruptedException {
     try (var writer = writer(target, "written")) {
-      replay.forEachScanned(keyspace, selection.prefix(), writer::add);
+      replay.available.forEach(keyspace, selection.prefix(), writer::add);
       written += writer.finish();
       oversized.complete(keyspace, writer.fullKeys());
     }

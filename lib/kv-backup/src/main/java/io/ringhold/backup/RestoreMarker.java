@@ -10,7 +10,9 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /// Marks a restore as unfinished, both in the target cluster and in the repository.
 ///
@@ -47,11 +49,34 @@ record RestoreMarker(String backup, String hash) {
     return keyspaces.stream().filter(RestoreMarker::is).map(Keyspace::getName).toList();
   }
 
-  void write(Repository repository, String clusterId) throws IOException {
+  /// Marks the backup as in use, so that it is not pruned. Warns and returns false if that is not
+  /// possible: with read-only access, or because pruning has chosen the backup already.
+  boolean protect(Repository repository, String clusterId, Consumer<String> warnings)
+      throws IOException {
     var content = Manifest.newBuilder().setId(id(clusterId));
-    repository.write(
-        Repository.RESTORING + content.getId(),
-        content.setTakenAtMs(repository.clock.millis()).build().toByteArray());
+    try {
+      repository.write(
+          Repository.RESTORING + content.getId(),
+          content.setTakenAtMs(repository.clock.millis()).build().toByteArray());
+    } catch (IOException e) {
+      warnings.accept(unprotected(e.getMessage()));
+      return false;
+    }
+    requireBackup(repository, backup);
+    return true;
+  }
+
+  private String unprotected(@Nullable String cause) {
+    return "backup %s is not protected from deletion. Keep it until this restore has finished. The cause: %s"
+        .formatted(backup, cause);
+  }
+
+  static void requireBackup(Repository repository, String id) throws IOException {
+    if (!repository.hasBackup(id)) {
+      throw new BackupException(
+          "backup %s has just been deleted, so nothing was changed. Choose another one; see: kv backup list"
+              .formatted(id));
+    }
   }
 
   void delete(Repository repository, String clusterId) throws IOException {
