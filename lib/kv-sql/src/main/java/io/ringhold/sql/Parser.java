@@ -73,6 +73,12 @@ final class Parser {
           "a statement begins with SELECT, INSERT, UPSERT, UPDATE, DELETE or EXPLAIN. Tables are keyspaces: create and drop them with kv keyspace");
     }
     Object tree = tree(String.join(" ", tokens).replaceFirst("^UPSERT", "INSERT"));
+    // JSqlParser accepts each of these in two places, and keeps only the later one.
+    for (String clause : List.of("HAVING", "ORDER", "LIMIT")) {
+      if (tokens.indexOf(clause) != tokens.lastIndexOf(clause)) {
+        throw SqlException.invalid("the statement has %s twice. Write it once".formatted(clause));
+      }
+    }
     String keyspace = keyspace(tree);
     var names = new Names(keyspace);
     var expressions = new ExpressionTranslator(nowMs, parameters, names);

@@ -80,6 +80,11 @@ final class SelectParser {
       Expr.Column.STAR.forEach(column -> items.add(new Item(column.title(), true, () -> column)));
       return;
     }
+    // JSqlParser takes an unknown operator, as in `a GLOB (b)`, for an alias with a list of
+    // columns.
+    if (item.getAlias() != null && item.getAlias().getAliasColumns() != null) {
+      throw ExpressionTranslator.unsupported(item);
+    }
     String alias = item.getAliasName();
     String title =
         alias != null && alias.startsWith("'")

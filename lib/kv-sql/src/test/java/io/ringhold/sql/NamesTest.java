@@ -71,6 +71,14 @@ class NamesTest {
           SELECT 1_000 FROM t                                                   ~ number
           SELECT "a""b" FROM t                                                  ~ double quote
           SELECT price ISNULL FROM t                                            ~ IS NULL
+          SELECT price GLOB (size) FROM t                                       ~ GLOB(size) is not
+          SELECT key regexp (pattern) FROM t                                    ~ is not supported
+          SELECT key LIKE 'a' ESCAPE (size) FROM t                              ~ is not supported
+          SELECT SUM(price) OVER (size) FROM t                                  ~ is not supported
+          SELECT price AS p (a, b) FROM t                                       ~ is not supported
+          SELECT size FROM t HAVING size > 1 GROUP BY size HAVING size > 0      ~ HAVING twice
+          SELECT key FROM t ORDER BY size ORDER BY price                        ~ ORDER twice
+          SELECT key FROM t LIMIT 1 LIMIT 2                                     ~ LIMIT twice
           SELECT ALL price FROM t                                               ~ ALL
           SELECT SUM(ALL -price) FROM t                                         ~ ALL
           SELECT current_date FROM t                                            ~ NOW()
