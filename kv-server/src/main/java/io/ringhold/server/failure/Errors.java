@@ -87,6 +87,11 @@ public final class Errors {
             .formatted(node));
   }
 
+  public static Failure snapshotOutOfReach(Failure why) {
+    String message = "the snapshot is lost; nothing was changed. Start again. The cause: ";
+    return error(Kind.OUT_OF_RANGE, SNAPSHOT_ENDED, message + asCause(why));
+  }
+
   public static Failure newerThanSnapshot(String keyspace) {
     return error(
         Kind.OUT_OF_RANGE,

@@ -7,18 +7,15 @@ import io.ringhold.bytes.Bytes;
 import io.ringhold.server.cluster.Keyspace;
 import io.ringhold.server.failure.BlockingTask;
 import io.ringhold.server.failure.Errors;
-import io.ringhold.server.failure.Failure;
 import io.ringhold.server.shard.Command;
 import io.ringhold.server.shard.Condition;
 import io.ringhold.server.shard.Operation;
 import io.ringhold.server.shard.ReadLevel;
-import io.ringhold.server.shard.Refusal;
 import io.ringhold.server.shard.RequestIdentity;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -83,16 +80,7 @@ record MultiKeyHandler(Requests requests, Caller caller, String name) {
       Bytes start, Bytes end, @Nullable ReadLevel level, @Nullable String snapshot) {
     long beganAtNanos = requests.time().nanos();
     PagedScan scan = keysOf(start, end, COUNTED_KEYS_MAX, level, snapshot);
-    Result<PagedScan.Page> read = scan.next();
-    if (read instanceof Result.Failed<PagedScan.Page>(var why)
-        && why.isRefusal(Refusal.Reason.SHARD_UNAVAILABLE)
-        && snapshot != null
-        && !snapshot.isEmpty()) {
-      // The node of a pin may never return, and the caller loses little by counting again.
-      scan.endSnapshot();
-      throw outOfReach(why);
-    }
-    PagedScan.Page first = read.orThrow();
+    PagedScan.Page first = scan.nextOrEndSnapshot();
     var step = new RangeProgress(first.entries().size(), first.resume(), first.snapshot());
     // A later failure only ends the step, or a user with a small quota would never get further.
     while (scan.hasNext()
@@ -104,15 +92,6 @@ record MultiKeyHandler(Requests requests, Caller caller, String name) {
       requests.endSnapshot(step.snapshot());
     }
     return step;
-  }
-
-  private static Failure outOfReach(Failure why) {
-    String message =
-        "the count has lost its snapshot; nothing was changed. Count again from the start. The cause: "
-            + Errors.asCause(why);
-    return new Failure(
-        new Failure.Facts(
-            Failure.Kind.OUT_OF_RANGE, Errors.SNAPSHOT_ENDED, message, Map.of(), null, null));
   }
 
   RangeProgress deleteRange(Bytes start, Bytes end, boolean all) throws InterruptedException {

@@ -181,6 +181,26 @@ public final class PagedScan {
     return page;
   }
 
+  /// Returns the next page for a reader that loses little by beginning again, such as a count. A
+  /// lost snapshot is ended at once, where [#next] would keep it for a retry.
+  public Page nextOrEndSnapshot() {
+    Result<Page> page = next();
+    boolean isKept = token != null && !opensSnapshot && !isEndOfSnapshot(page);
+    if (isKept && page instanceof Result.Failed<Page>(var why) && isSnapshotLost(why)) {
+      endSnapshot();
+      throw Errors.snapshotOutOfReach(why);
+    }
+    return page.orThrow();
+  }
+
+  /// Whether a reader of a snapshot should begin again with a new one, if it can. A pin cannot move
+  /// to another node, so the snapshot is also lost while its node does not answer.
+  public static boolean isSnapshotLost(Failure why) {
+    return why.is(Errors.SNAPSHOT_ENDED)
+        || why.isRefusal(Refusal.Reason.CLOCKS_DIFFER)
+        || why.isRefusal(Refusal.Reason.SHARD_UNAVAILABLE);
+  }
+
   /// Whether `result` is a failure after which the scan's snapshot cannot be read any more. After
   /// any other failure, the client may ask for the same page again.
   static boolean isEndOfSnapshot(Result<?> result) {

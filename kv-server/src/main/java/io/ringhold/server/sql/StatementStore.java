@@ -68,14 +68,9 @@ final class StatementStore implements SqlStore {
     return requests.defaultSnapshot(caller, keyspace, null) != null;
   }
 
-  /// A pin cannot move to another node, so a snapshot is also lost while its node does not answer.
   @Override
   public boolean releaseSnapshotIfLost(RuntimeException failure) {
-    boolean isLost =
-        failure instanceof Failure why
-            && (why.is(Errors.SNAPSHOT_ENDED)
-                || why.isRefusal(Refusal.Reason.CLOCKS_DIFFER)
-                || why.isRefusal(Refusal.Reason.SHARD_UNAVAILABLE));
+    boolean isLost = failure instanceof Failure why && PagedScan.isSnapshotLost(why);
     if (isLost) {
       endSnapshot();
     }

@@ -3,6 +3,7 @@ package io.ringhold.server.request;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringhold.bytes.Bytes;
+import io.ringhold.ring.Sharding;
 import io.ringhold.server.access.AccessPolicy;
 import io.ringhold.server.access.AuditLog;
 import io.ringhold.server.access.Grant;
@@ -14,6 +15,7 @@ import io.ringhold.server.cluster.Feature;
 import io.ringhold.server.cluster.States;
 import io.ringhold.server.edge.NodeWithoutShards;
 import io.ringhold.server.time.Time;
+import io.ringhold.server.transaction.SnapshotToken;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -47,9 +49,27 @@ class PagedScanTest {
     }
   }
 
+  /// This node is "a", and no other node answers.
+  @Test
+  void aCountGivesUpTheSnapshotOfASilentNodeButAScanMayAskAgain(@TempDir Path root)
+      throws Exception {
+    Requests requests = new LockedShards(true).requests(root);
+    var caller = new Caller(Identity.NODE, false, new LongDeadlineContext());
+    String token = new SnapshotToken("pin", Sharding.equal(2), List.of("b", "b"), 9).text();
+    var all = new PagedScan.Options("", Bytes.EMPTY, Bytes.EMPTY, false, 0, null, false, token);
+
+    assertThat(reason(requests.count(caller, "", Bytes.EMPTY, Bytes.EMPTY, null, token)))
+        .isEqualTo("SNAPSHOT_ENDED");
+    assertThat(reason(requests.scan(caller, all).orThrow().next())).isEqualTo("SHARD_UNAVAILABLE");
+  }
+
   private static String refusal(Requests requests) {
     var alice = new Caller(Identity.user("alice"), false, new ShortDeadlineContext());
     var options = new PagedScan.Options("", Bytes.EMPTY, Bytes.EMPTY, false, 0, null, false, "");
-    return ((Result.Failed<PagedScan>) requests.scan(alice, options)).why().facts().reason();
+    return reason(requests.scan(alice, options));
+  }
+
+  private static String reason(Result<?> failed) {
+    return ((Result.Failed<?>) failed).why().facts().reason();
   }
 }

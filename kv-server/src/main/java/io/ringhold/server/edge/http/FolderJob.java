@@ -71,7 +71,7 @@ record FolderJob(
           new PagedScan.Options(
               all.keyspace(), from, all.end(), false, rows, null, false, snapshot);
       PagedScan.Page page =
-          job.requests().scan(job.request().caller(), options).orThrow().next().orThrow();
+          job.requests().scan(job.request().caller(), options).orThrow().nextOrEndSnapshot();
       if (snapshot != null) {
         snapshot = page.snapshot();
       }

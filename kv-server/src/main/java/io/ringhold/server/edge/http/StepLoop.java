@@ -5,7 +5,6 @@ import io.ringhold.server.failure.Errors;
 import io.ringhold.server.failure.Failure;
 import io.ringhold.server.node.NodeHolder;
 import io.ringhold.server.request.Result;
-import io.ringhold.server.shard.Refusal;
 import io.ringhold.server.time.Deadline;
 import io.ringhold.server.time.Time;
 import java.time.Duration;
@@ -54,7 +53,7 @@ record StepLoop(Time time, boolean inSteps, Runnable beforeNextStep) {
         case Result.Done<J>(var after) -> job = after;
         case Result.Failed<J>(var why) -> {
           J fresh = job.restart();
-          if (fresh == null || restarts++ == RESTARTS_MAX || !hasLostSnapshot(job, fresh, why)) {
+          if (fresh == null || restarts++ == RESTARTS_MAX || !why.is(Errors.SNAPSHOT_ENDED)) {
             throw isFirst ? why : unfinished(job, why);
           }
           job.release();
@@ -62,12 +61,6 @@ record StepLoop(Time time, boolean inSteps, Runnable beforeNextStep) {
         }
       }
     }
-  }
-
-  /// A snapshot cannot move to another node, so it is also lost while its node does not answer.
-  private static boolean hasLostSnapshot(Job<?> job, Job<?> fresh, Failure why) {
-    return why.is(Errors.SNAPSHOT_ENDED)
-        || (why.isRefusal(Refusal.Reason.SHARD_UNAVAILABLE) && !job.equals(fresh));
   }
 
   /// Runs a step that is not the request's first. While it is refused for a passing reason, it is

@@ -41,7 +41,7 @@ record TreeEndpoints(NodeHolder nodes) {
 
   private RangeSum.Part firstPage(ApiRequest request, PagedScan.Options range) {
     Requests requests = nodes.requests();
-    PagedScan.Page page = requests.scan(request.caller(), range).orThrow().next().orThrow();
+    PagedScan.Page page = requests.scan(request.caller(), range).orThrow().nextOrEndSnapshot();
     if (page.resume() == null) {
       requests.endSnapshot(page.snapshot());
     }

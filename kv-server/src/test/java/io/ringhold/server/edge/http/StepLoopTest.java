@@ -159,6 +159,7 @@ class StepLoopTest {
 
     assertThat(finish(count).sum().keys()).isEqualTo(50);
     assertThat(snapshots).isEqualTo(2);
+    assertThat(endedSnapshots).containsExactly("s1");
   }
 
   @Test
@@ -170,23 +171,6 @@ class StepLoopTest {
     assertThat(problem.getInteger("status")).isEqualTo(410);
     assertThat(problem.containsKey("cursor")).isFalse();
     assertThat(snapshots).isEqualTo(1 + StepLoop.RESTARTS_MAX);
-  }
-
-  @Test
-  void aCountBeginsAgainWhenTheNodeOfItsSnapshotStaysSilent() {
-    RangeSum.Source silent =
-        new RangeSum.Source(
-            from -> {
-              if ("s1".equals(from.snapshot())) {
-                throw Errors.shardUnavailable("silent");
-              }
-              return count(from);
-            },
-            TAG,
-            endedSnapshots::add);
-
-    assertThat(finish(RangeSum.fromStart(silent, "")).sum().keys()).isEqualTo(50);
-    assertThat(endedSnapshots).containsExactly("s1");
   }
 
   @Test
