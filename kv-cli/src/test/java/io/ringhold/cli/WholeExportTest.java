@@ -1,66 +1,35 @@
 package io.ringhold.cli;
 
 import static com.google.protobuf.ByteString.copyFromUtf8;
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.Status;
 import io.ringhold.api.v1.Entry;
-import io.ringhold.cli.Consoles.Recording;
 import io.ringhold.tooling.console.ExitCode;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// An export has one state of all its keys, or shows that it has failed.
 @Tag("slow")
-class WholeExportTest {
+class WholeExportTest extends WithFakeServer {
   /// One more than a page has.
   private static final int KEYS = 1_001;
 
-  @TempDir Path directory;
-  private FakeServer server;
-
   @BeforeEach
-  void serve() throws IOException {
-    server = new FakeServer();
+  void fill() {
     for (int i = 0; i < KEYS; i++) {
       var key = copyFromUtf8("k" + i);
       server.entries.put(key.toByteArray(), Entry.newBuilder().setKey(key).setValue(key).build());
     }
-  }
-
-  @AfterEach
-  void stop() {
-    server.close();
-  }
-
-  private record Run(int exitCode, String out, String err) {}
-
-  private Run kv(InputStream stdin, String arguments) {
-    Recording recording =
-        Consoles.recording(Map.of("RINGHOLD_ENDPOINTS", server.endpoint()), new byte[0]);
-    int exitCode =
-        new Cli(recording.console().with(stdin, recording.outBytes()))
-            .run(arguments.split(" ", -1));
-    return new Run(exitCode, recording.out(), recording.err());
-  }
-
-  private Run kv(String stdin, String arguments) {
-    return kv(new ByteArrayInputStream(stdin.getBytes(UTF_8)), arguments);
   }
 
   @ParameterizedTest

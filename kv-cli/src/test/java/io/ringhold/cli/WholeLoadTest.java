@@ -4,57 +4,22 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringhold.api.admin.v1.Available;
-import io.ringhold.cli.Consoles.Recording;
 import io.ringhold.tooling.console.ExitCode;
-import java.io.ByteArrayInputStream;
 import java.io.FileInputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// A load stores every record, or fails before it loses one.
 @Tag("slow")
-class WholeLoadTest {
+class WholeLoadTest extends WithFakeServer {
   private static final String TWICE = "id,v\na,first\nb,other\na,second\nc,later\nb,again\n";
-
-  @TempDir Path directory;
-  private FakeServer server;
-
-  @BeforeEach
-  void serve() throws IOException {
-    server = new FakeServer();
-  }
-
-  @AfterEach
-  void stop() {
-    server.close();
-  }
-
-  private record Run(int exitCode, String out, String err) {}
-
-  private Run kv(InputStream stdin, String arguments) {
-    Recording recording =
-        Consoles.recording(Map.of("RINGHOLD_ENDPOINTS", server.endpoint()), new byte[0]);
-    int exitCode =
-        new Cli(recording.console().with(stdin, recording.outBytes()))
-            .run(arguments.split(" ", -1));
-    return new Run(exitCode, recording.out(), recording.err());
-  }
-
-  private Run kv(String stdin, String arguments) {
-    return kv(new ByteArrayInputStream(stdin.getBytes(UTF_8)), arguments);
-  }
 
   private Path file(String content) throws IOException {
     return Files.writeString(directory.resolve("rows"), content);
