@@ -1,24 +1,25 @@
 package io.ringhold.server.transfer;
 
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
 import io.ringhold.server.disk.DirectoryTrees;
 import io.ringhold.server.failure.Causes;
 import io.ringhold.server.time.PeriodicRunner;
 import io.ringhold.storage.Checkpoint;
+import io.ringhold.storage.CheckpointDirectory;
 import io.ringhold.storage.Shard;
 import io.ringhold.storage.StorageException;
 import io.ringhold.storage.io.DiskFileSystem;
 import java.io.IOException;
-import java.io.InputStream;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.Comparator;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
@@ -40,7 +41,6 @@ import org.jspecify.annotations.Nullable;
 /// outlasts a restart of this node, and a silence of its reader.
 public final class CheckpointProvider implements AutoCloseable {
   private static final Logger LOG = System.getLogger(CheckpointProvider.class.getName());
-  private static final int PIECE_BYTES = 1 << 18;
 
   /// A checkpoint unused for this long is deleted, unless another node may still resume its copy.
   private static final Duration IDLE_AFTER = Duration.ofSeconds(60);
@@ -63,7 +63,12 @@ public final class CheckpointProvider implements AutoCloseable {
   private final Logs logs;
   private final LongSupplier nanos;
   private final Maker maker;
-  private final Map<String, Kept> kept = new ConcurrentHashMap<>();
+  private final Map<String, KeptCheckpoint> kept = new ConcurrentHashMap<>();
+
+  /// Why the latest checkpoints were taken from their readers, by id. A reader may ask much later.
+  private final Cache<String, String> revoked =
+      CacheBuilder.newBuilder().maximumSize(1_000).build();
+
   private final LongAdder bytesSent = new LongAdder();
   private final PeriodicRunner timer = new PeriodicRunner(Thread.ofVirtual().name("checkpoints"));
 
@@ -85,40 +90,6 @@ public final class CheckpointProvider implements AutoCloseable {
     boolean isCutPast(String store, long index);
   }
 
-  private final class Kept {
-    final String id;
-    final String store;
-
-    /// The shard's Raft group id, or null for the checkpoint of a backup.
-    final @Nullable UUID group;
-
-    final Path directory;
-    final Checkpoint contents;
-    final Map<String, Integer> checksums = new ConcurrentHashMap<>();
-    final Set<String> readers = new HashSet<>();
-    final SendProgress progress = new SendProgress(nanos);
-    volatile long usedAtNanos = nanos.getAsLong();
-    volatile boolean deleted;
-    volatile boolean isUrgent;
-    volatile boolean wasReadToEnd;
-
-    Kept(String id, String store, @Nullable UUID group, Path directory) {
-      this.id = id;
-      this.store = store;
-      this.group = group;
-      this.directory = directory;
-      this.contents = Checkpoint.read(new DiskFileSystem(), directory);
-    }
-
-    long index() {
-      return contents.position().index();
-    }
-
-    boolean isUnusedFor(Duration time) {
-      return nanos.getAsLong() - usedAtNanos > time.toNanos();
-    }
-  }
-
   /// @param root a directory of its own on the stores' file system. The checkpoints that a former
   ///   process made for other nodes are kept, unless the disk is short of room
   public CheckpointProvider(
@@ -138,7 +109,7 @@ public final class CheckpointProvider implements AutoCloseable {
     boolean isShort = space.isShort();
     // The directory itself stays, because a full disk may have no room to create it again.
     for (Path leftover : DirectoryTrees.children(Files.createDirectories(root))) {
-      if (!isShort && reopen(leftover) instanceof Kept one) {
+      if (!isShort && reopen(leftover) instanceof KeptCheckpoint one) {
         // A reader that has all files by now reads none again, and still needs the log.
         one.wasReadToEnd = true;
         kept.put(one.id, one);
@@ -151,13 +122,19 @@ public final class CheckpointProvider implements AutoCloseable {
 
   /// Reopens a checkpoint that a former process left. Returns null if it is torn, or belongs to a
   /// backup or to an older build.
-  private @Nullable Kept reopen(Path directory) {
+  private @Nullable KeptCheckpoint reopen(Path directory) {
     Matcher name = DIRECTORY.matcher(directory.getFileName().toString());
     try {
       return name.matches()
-          ? new Kept(name.group(3), name.group(1), UUID.fromString(name.group(2)), directory)
+          ? new KeptCheckpoint(
+              name.group(3),
+              name.group(1),
+              UUID.fromString(name.group(2)),
+              CheckpointDirectory.openOrDelete(new DiskFileSystem(), directory),
+              null,
+              nanos)
           : null;
-    } catch (StorageException | IllegalArgumentException e) {
+    } catch (IOException | StorageException | IllegalArgumentException e) {
       LOG.log(Level.INFO, "an incomplete checkpoint is deleted: {0}", Causes.message(e));
       return null;
     }
@@ -167,38 +144,47 @@ public final class CheckpointProvider implements AutoCloseable {
   /// copy finds the same files. Returns its id, or null if there is none. One that was unused for a
   /// minute must be exactly at `indexMin`, as a new reader would have much of the log to replay.
   public synchronized @Nullable String existing(String store, long indexMin, String reader) {
-    Kept found =
+    KeptCheckpoint found =
         kept.values().stream()
             .filter(one -> one.store.equals(store) && !one.deleted)
             .filter(one ->
                 one.index() == indexMin || (one.index() > indexMin && !one.isUnusedFor(IDLE_AFTER)))
-            .min(Comparator.comparingLong(Kept::index))
+            .min(Comparator.comparingLong(KeptCheckpoint::index))
             .orElse(null);
     if (found == null) {
       return null;
     }
     found.readers.add(reader);
-    touch(found);
+    found.touch();
     return found.id;
   }
 
   /// Flushes a store with `flush`, makes a checkpoint of it for another node, and returns its id.
-  public String open(String storeName, UUID group, Shard store, Runnable flush, String reader) {
+  public String open(String storeName, UUID group, Shard store, Runnable flush, String reader)
+      throws IOException {
     String id = UUID.randomUUID().toString();
-    Path directory = root.resolve(storeName + "_" + group + "_" + id);
-    maker.make(store, flush, directory);
-    return keep(new Kept(id, storeName, group, directory), reader);
+    var directory = make(store, flush, root.resolve(storeName + "_" + group + "_" + id));
+    return keep(new KeptCheckpoint(id, storeName, group, directory, store, nanos), reader);
   }
 
   /// Makes a backup's checkpoint, and returns its id. It retains no Raft log; a restart deletes it.
-  public String openForBackup(Shard store, Runnable flush, String reader) {
+  public String openForBackup(Shard store, Runnable flush, String reader) throws IOException {
     String id = UUID.randomUUID().toString();
-    Path directory = root.resolve(id);
-    maker.make(store, flush, directory);
-    return keep(new Kept(id, BACKUP, null, directory), reader);
+    return keep(
+        new KeptCheckpoint(id, BACKUP, null, make(store, flush, root.resolve(id)), store, nanos),
+        reader);
   }
 
-  private synchronized String keep(Kept made, String reader) {
+  private CheckpointDirectory make(Shard store, Runnable flush, Path directory) throws IOException {
+    try {
+      maker.make(store, flush, directory);
+      return CheckpointDirectory.openOrDelete(new DiskFileSystem(), directory);
+    } catch (StorageException.Corruption e) {
+      throw new IOException(DamageCheck.run(store, e), e);
+    }
+  }
+
+  private synchronized String keep(KeptCheckpoint made, String reader) {
     made.readers.add(reader);
     kept.put(made.id, made);
     return made.id;
@@ -206,20 +192,26 @@ public final class CheckpointProvider implements AutoCloseable {
 
   /// Returns a checkpoint's file list and log position, and restarts its idle timeout.
   public Checkpoint use(String id) throws IOException {
-    Kept one = find(id);
-    touch(one);
-    return one.contents;
+    KeptCheckpoint one = find(id);
+    one.touch();
+    return one.directory.contents();
   }
 
-  /// Returns a file's description with its checksum. The first call reads the whole file.
+  /// Returns a file's description with its checksum. The first call reads and verifies the file.
   public CheckpointFile describe(String id, Checkpoint.File file) throws IOException {
-    Kept one = find(id);
+    KeptCheckpoint one = find(id);
     Integer checksum = one.checksums.get(file.name());
     if (checksum == null) {
-      checksum = reading(one, () -> CheckpointFile.checksum(one.directory.resolve(file.name())));
+      var crc = new CRC32C();
+      try (var in = reading(one, file, () -> one.directory.open(file))) {
+        while (in.hasNext()) {
+          crc.update(reading(one, file, in::next));
+        }
+      }
+      checksum = (int) crc.getValue();
       one.checksums.put(file.name(), checksum);
     }
-    touch(one);
+    one.touch();
     return new CheckpointFile(file.name(), file.table(), file.bytes(), checksum);
   }
 
@@ -243,7 +235,7 @@ public final class CheckpointProvider implements AutoCloseable {
   /// Streams a checkpoint's file to `pieces`, within the node's rate limit unless it is urgent.
   public void read(String id, String file, CheckpointSource.Pieces pieces)
       throws IOException, InterruptedException {
-    Kept one = find(id);
+    KeptCheckpoint one = find(id);
     readUnthrottled(
         id,
         file,
@@ -255,32 +247,29 @@ public final class CheckpointProvider implements AutoCloseable {
         });
   }
 
-  /// Streams a checkpoint's file without the rate limit, as for a backup, which sets its own.
+  /// Streams a checkpoint's file without the rate limit, as for a backup, which sets its own. For a
+  /// damaged file it throws before the last piece.
   public void readUnthrottled(String id, String file, CheckpointSource.Pieces pieces)
       throws IOException, InterruptedException {
-    Kept one = find(id);
+    KeptCheckpoint one = find(id);
     List<Checkpoint.File> left =
-        one.contents.files().stream().dropWhile(known -> !known.name().equals(file)).toList();
+        one.directory.contents().files().stream()
+            .dropWhile(known -> !known.name().equals(file))
+            .toList();
     if (left.isEmpty()) {
       throw new IOException("checkpoint %s has no file %s".formatted(id, file));
     }
     SendProgress.Reader reader =
         one.progress.begin(left.stream().mapToLong(Checkpoint.File::bytes).sum());
     boolean isComplete = false;
-    var sent = new CRC32C();
-    try (InputStream in = reading(one, () -> Files.newInputStream(one.directory.resolve(file)))) {
-      FileRead<byte[]> next = () -> next(in);
-      for (byte[] piece = reading(one, next); piece.length > 0; piece = reading(one, next)) {
-        sent.update(piece);
+    Checkpoint.File sent = left.getFirst();
+    try (var in = reading(one, sent, () -> one.directory.open(sent))) {
+      while (in.hasNext()) {
+        byte[] piece = reading(one, sent, in::next);
         pieces.take(piece);
         bytesSent.add(piece.length);
         reader.sent(piece.length);
-        touch(one);
-      }
-      if (one.checksums.get(file) instanceof Integer told && told != (int) sent.getValue()) {
-        dropIf(one::equals);
-        throw new IOException(
-            "%s of checkpoint %s has changed on disk; open another".formatted(file, id));
+        one.touch();
       }
       isComplete = true;
       if (left.size() == 1) {
@@ -296,33 +285,36 @@ public final class CheckpointProvider implements AutoCloseable {
   }
 
   /// Runs a file read. A failure deletes the checkpoint, because its reader would retry for ever.
-  private <T> T reading(Kept one, FileRead<T> read) throws IOException {
+  /// If the store has the same damaged table, it fails too, so that the replica is rebuilt.
+  private <T> T reading(KeptCheckpoint one, Checkpoint.File file, FileRead<T> read)
+      throws IOException {
     try {
       return read.run();
     } catch (IOException e) {
-      dropIf(one::equals);
-      throw e;
+      if (!one.deleted) {
+        revoke(one.id, DamageCheck.run(one.source, file.name(), e));
+      }
+      throw gone(one.id);
     }
   }
 
-  /// Reads the next piece in one call. `readNBytes(int)` would make many small reads and copies.
-  private static byte[] next(InputStream in) throws IOException {
-    byte[] piece = new byte[PIECE_BYTES];
-    int length = in.readNBytes(piece, 0, PIECE_BYTES);
-    return length == PIECE_BYTES ? piece : Arrays.copyOf(piece, length);
+  /// Deletes a checkpoint although it has readers. Their further calls fail with `reason`.
+  void revoke(String id, String reason) {
+    revoked.asMap().putIfAbsent(id, reason);
+    dropIf(one -> one.id.equals(id));
   }
 
   /// Removes a reader, and deletes the checkpoint if no reader is left. The Raft log after it is
   /// then still retained for a while, if its last file was read. Unknown ids are ignored.
   public synchronized void close(String id, String reader) {
-    Kept one = kept.get(id);
+    KeptCheckpoint one = kept.get(id);
     if (one == null || one.deleted) {
       return;
     }
     // After a restart a reader is unknown until it has opened the checkpoint again.
     one.readers.remove(reader);
     if (one.readers.isEmpty()) {
-      touch(one);
+      one.touch();
       delete(one);
       if (!one.wasReadToEnd) {
         kept.remove(id);
@@ -340,8 +332,8 @@ public final class CheckpointProvider implements AutoCloseable {
     dropIf(one -> one.store.equals(store) && !group.equals(one.group));
   }
 
-  private synchronized void dropIf(Predicate<Kept> goes) {
-    for (Kept one : List.copyOf(kept.values())) {
+  private synchronized void dropIf(Predicate<KeptCheckpoint> goes) {
+    for (KeptCheckpoint one : List.copyOf(kept.values())) {
       if (goes.test(one)) {
         kept.remove(one.id);
         delete(one);
@@ -362,23 +354,27 @@ public final class CheckpointProvider implements AutoCloseable {
     return bytesSent.sum();
   }
 
-  private Kept find(String id) throws IOException {
-    Kept one = kept.get(id);
+  private KeptCheckpoint find(String id) throws IOException {
+    KeptCheckpoint one = kept.get(id);
     if (one == null || one.deleted) {
-      throw new IOException("checkpoint %s is not kept any more; open another".formatted(id));
+      throw gone(id);
     }
     return one;
   }
 
-  private void touch(Kept one) {
-    one.usedAtNanos = nanos.getAsLong();
+  /// Returns the error for a checkpoint that is not kept, with the reason if it was revoked.
+  public IOException gone(String id) {
+    return new IOException(
+        Objects.requireNonNullElse(
+            revoked.getIfPresent(id),
+            "checkpoint %s is not kept any more; open another".formatted(id)));
   }
 
   void sweep() {
     dropIf(one -> one.isUnusedFor(IDLE_AFTER) && !awaitsReader(one));
   }
 
-  private boolean awaitsReader(Kept idle) {
+  private boolean awaitsReader(KeptCheckpoint idle) {
     return idle.group != null
         && !idle.deleted
         && !idle.isUnusedFor(SILENCE_MAX)
@@ -386,10 +382,10 @@ public final class CheckpointProvider implements AutoCloseable {
         && !logs.isCutPast(idle.store, idle.index());
   }
 
-  private static void delete(Kept one) {
+  private static void delete(KeptCheckpoint one) {
     one.deleted = true;
     try {
-      DirectoryTrees.delete(one.directory);
+      one.directory.delete();
     } catch (IOException e) {
       LOG.log(Level.WARNING, "a checkpoint stays until the next start: {0}", Causes.message(e));
     }

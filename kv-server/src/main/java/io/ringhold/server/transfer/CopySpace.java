@@ -9,13 +9,16 @@ import java.util.function.LongSupplier;
 /// Shares a node's free disk space among its downloads, so that only copies that fit begin.
 public final class CopySpace {
   /// The free space that every copy must leave, because a Raft log needs as much to be opened.
-  private static final long FREE_BYTES_MIN = 64L << 20;
+  static final long FREE_BYTES_MIN = 64L << 20;
 
   private final LongSupplier freeBytes;
   private final LongSupplier reserveBytes;
 
   /// The bytes that the running copies have yet to write.
   private long claimedBytes;
+
+  /// The bytes that the last refused copy lacked, or 0 if [#takeRoom] has reported that.
+  private long lackingBytes;
 
   /// @param reserveBytes with less free space the node takes no writes
   public CopySpace(LongSupplier freeBytes, LongSupplier reserveBytes) {
@@ -40,6 +43,21 @@ public final class CopySpace {
     public Need need() {
       return need;
     }
+  }
+
+  /// The free space of the disk, and the claims on it.
+  ///
+  /// @param freeBytes the space that is free once the running copies have ended
+  /// @param reserveBytes with less free space the node takes no writes
+  /// @param lackingBytes the bytes that a copy has lacked since the last time, or 0
+  record Room(long freeBytes, long reserveBytes, long lackingBytes) {}
+
+  /// Returns the room on the disk. It reports each refusal of a copy only once.
+  synchronized Room takeRoom() {
+    var room =
+        new Room(freeBytes.getAsLong() - claimedBytes, reserveBytes.getAsLong(), lackingBytes);
+    lackingBytes = 0;
+    return room;
   }
 
   /// Whether the free disk space is below the reserve that the node needs to accept writes.
@@ -78,6 +96,7 @@ public final class CopySpace {
     long forOthers = mayUseReserve ? 0 : claimedBytes;
     long spare = free - keptFree - forOthers;
     if (need.bytesMissing() > spare) {
+      lackingBytes = need.bytesMissing() - spare;
       throw new NoRoom(
           need,
           ("the disk lacks %d MiB for the copy: it takes %d MiB, and of %d MiB free, %d MiB are reserved%s."

@@ -5,6 +5,9 @@
 /// directory, where they survive an interruption. Until [CheckpointStaging#commit], a crash leaves
 /// the old state. [SourceChoice] decides where an interrupted copy goes on, and [CopySpace] whether
 /// a copy fits on the disk.
+///
+/// A backup reads checkpoints too. A [ReplicaBackup] is what a node keeps for it of one shard, and
+/// [BackupSpaceLimit] ends it when the disk needs the space.
 @NullMarked
 package io.ringhold.server.transfer;
 

@@ -77,7 +77,7 @@ class CheckpointProviderTest {
     Files.writeString(directory.resolve(file.name()), "damaged");
 
     assertThatThrownBy(() -> checkpoints.read(id, file.name(), _ -> {}))
-        .hasMessageContaining("has changed on disk");
+        .hasMessageContaining("is damaged");
     assertGone();
   }
 

@@ -38,9 +38,7 @@ public record Checkpoint(
           throw new CorruptFileException(
               path, 0, "the manifest lists " + table.bytes() + " bytes of it");
         }
-        found.add(
-            new File(
-                table.fileName(), new UUID(table.id().high(), table.id().low()), table.bytes()));
+        found.add(new File(table.fileName(), table.id().uuid(), table.bytes()));
       }
       for (var name : manifest.fileNames()) {
         found.add(new File(name, null, size(files, directory.resolve(name))));

@@ -58,9 +58,19 @@ final class Scrub {
     }
   }
 
+  /// Verifies one table out of turn, if the shard still has it. Damage fails the shard.
+  static void verify(Shard shard, String fileName) {
+    var version = retained(shard);
+    if (version != null) {
+      var found = version.tables().filter(one -> one.info().fileName().equals(fileName)).findAny();
+      version.release();
+      found.ifPresent(table -> read(new Unread(shard, table)));
+    }
+  }
+
   /// Verifies a table and returns its size. Returns 0 if the table is gone, its shard is not open,
   /// or the check fails, which also fails the shard.
-  private long read(Unread next) {
+  private static long read(Unread next) {
     var shard = next.shard();
     var table = next.table();
     if (!shard.isOpen() || !table.tryRetainLive()) {

@@ -273,6 +273,11 @@ public final class Shard implements AutoCloseable {
     upkeep.reclaim();
   }
 
+  /// Returns how many bytes [#reclaim] has found dead in tables that a checkpoint links.
+  public long deadBytesInCheckpoints() {
+    return upkeep.deadBytesInCheckpoints();
+  }
+
   /// Stops the table rewrites that [#reclaim] began to free disk space. Normal compactions go on.
   public void stopReclaiming() {
     upkeep.stopReclaiming();
@@ -310,6 +315,15 @@ public final class Shard implements AutoCloseable {
     } finally {
       held.release();
     }
+  }
+
+  /// Verifies a table in which the reader of a checkpoint or a snapshot has met an error, and fails
+  /// the shard if it is damaged. A table that a compaction has replaced no longer matters to it.
+  ///
+  /// @return whether the shard is still in service
+  public boolean scrub(String tableFileName) {
+    Scrub.verify(this, tableFileName);
+    return isOpen();
   }
 
   /// Returns the write pressure, from 0 (none) to 1 (stop writing): the highest of those from this

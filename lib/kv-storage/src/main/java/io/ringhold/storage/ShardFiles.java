@@ -13,6 +13,7 @@ import io.ringhold.storage.sstable.TableCache;
 import io.ringhold.storage.sstable.TableDirectory;
 import io.ringhold.storage.sstable.TableInfo;
 import java.io.IOException;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -152,7 +153,7 @@ final class ShardFiles {
     try {
       for (var added : live.tables()) {
         var name = added.table().fileName();
-        files.link(directory.resolve(name), unfinished.resolve(name));
+        link(directory.resolve(name), unfinished.resolve(name));
       }
       Manifest.create(files, unfinished, live).close();
       finish(files, unfinished, target);
@@ -164,6 +165,16 @@ final class ShardFiles {
     }
     checkpoints.removeIf(earlier -> !files.exists(earlier));
     checkpoints.add(target);
+  }
+
+  private void link(Path table, Path link) throws IOException {
+    try {
+      files.link(table, link);
+    } catch (NoSuchFileException e) {
+      throw files.exists(table)
+          ? e
+          : new CorruptFileException(table, 0, "the manifest lists it, it is gone");
+    }
   }
 
   /// Whether a checkpoint would keep this table on the disk after the shard has deleted it.

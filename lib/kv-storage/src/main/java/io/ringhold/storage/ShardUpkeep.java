@@ -111,6 +111,10 @@ final class ShardUpkeep {
     compactSoon();
   }
 
+  long deadBytesInCheckpoints() {
+    return isReclaiming ? reclaimer.deadBytesInCheckpoints() : 0;
+  }
+
   void stopReclaiming() {
     isReclaiming = false;
   }

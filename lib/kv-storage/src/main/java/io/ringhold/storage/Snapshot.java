@@ -6,8 +6,14 @@ import io.ringhold.storage.entry.Entry;
 import io.ringhold.storage.entry.EntryCursor;
 import io.ringhold.storage.manifest.Version;
 import io.ringhold.storage.memtable.Memtable;
+import io.ringhold.storage.sstable.Table;
+import io.ringhold.storage.sstable.TableInfo;
 import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -87,6 +93,30 @@ public final class Snapshot implements AutoCloseable {
             .toList();
     return new Snapshot(
         new ReadView(view.active(), view.sealed(), Version.of(levels)), sequence, position);
+  }
+
+  /// Returns an equal snapshot, which must be closed, with its own copy of the unflushed entries.
+  /// Just after a flush these are few, whereas the shard's memtable grows on to its full size.
+  public Snapshot withCopyOfMemtables() {
+    checkOpen();
+    try {
+      var copy =
+          Memtable.copyOf(view.memtableCursor(Direction.FORWARD.span(KeyRange.all()), sequence));
+      if (!view.tryRetain()) {
+        throw new StorageException.Closed("the snapshot");
+      }
+      return new Snapshot(new ReadView(copy, List.of(), view.version()), sequence, position);
+    } catch (IOException e) {
+      throw StorageException.of(e, "copying the memtables");
+    }
+  }
+
+  /// Returns the size of each SSTable that the snapshot keeps on disk, by the table's id.
+  public Map<UUID, Long> tableBytes() {
+    return view.version()
+        .tables()
+        .map(Table::info)
+        .collect(Collectors.toMap(table -> table.id().uuid(), TableInfo::bytes));
   }
 
   /// Returns the size of the memtables that the snapshots retain, counting shared ones once.

@@ -110,6 +110,23 @@ class ReclaimTest {
     assertThat(rewritesOfAPass()).isPositive();
   }
 
+  @Test
+  void theDeadBytesThatACheckpointKeepsAreCounted() throws IOException {
+    expireOneOfManySmallValues();
+    shard.checkpoint(CHECKPOINT);
+    var _ = rewritesOfAPass();
+    long dead = shard.deadBytesInCheckpoints();
+    assertThat(dead).isPositive();
+    var _ = rewritesOfAPass();
+    assertThat(shard.deadBytesInCheckpoints()).isEqualTo(dead);
+
+    ShardFiles.deleteTree(files, CHECKPOINT);
+    var _ = rewritesOfAPass();
+    shard.checkpoint(CHECKPOINT);
+    var _ = rewritesOfAPass();
+    assertThat(shard.deadBytesInCheckpoints()).isZero();
+  }
+
   /// Level 0 is rewritten as a whole, so a new table there would take the linked ones along.
   @Test
   void theLastRoomIsNotSpentOnALevelZeroThatACheckpointLinksInPart() throws IOException {

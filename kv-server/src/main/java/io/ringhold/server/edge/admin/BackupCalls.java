@@ -19,11 +19,15 @@ import io.ringhold.server.failure.Errors;
 import io.ringhold.server.failure.Failure;
 import io.ringhold.server.node.ServingNode;
 import io.ringhold.server.raft.replica.Replica;
+import io.ringhold.server.raft.replica.ReplicaTransfers;
 import io.ringhold.server.shard.ReadLevel;
 import io.ringhold.server.shard.Refusal;
 import io.ringhold.server.shard.ShardMachine;
 import io.ringhold.server.time.Deadline;
+import io.ringhold.server.transfer.BackupDigest;
+import io.ringhold.server.transfer.BackupSpaceLimit;
 import io.ringhold.server.transfer.CheckpointProvider;
+import io.ringhold.server.transfer.ReplicaBackup;
 import io.ringhold.server.wire.Responses;
 import io.ringhold.storage.Checkpoint;
 import io.ringhold.storage.Snapshot;
@@ -45,8 +49,8 @@ final class BackupCalls {
 
   private static final int DIGEST_BYTES_PER_CALL = 16 << 20;
 
-  /// The hashes that are being computed to verify open backups, by the ids of their checkpoints.
-  private final Map<String, BackupDigest> digests = new ConcurrentHashMap<>();
+  /// The open backups, by the ids of their checkpoints.
+  private final Map<String, ReplicaBackup> backups = new ConcurrentHashMap<>();
 
   void open(
       ServingNode node,
@@ -58,34 +62,51 @@ final class BackupCalls {
       throw Errors.notReady("node %s belongs to another cluster".formatted(node.name()));
     }
     awaitFresh(replica);
-    CheckpointProvider checkpoints = node.raft().transfers().checkpoints();
+    ReplicaTransfers transfers = node.raft().transfers();
+    CheckpointProvider checkpoints = transfers.checkpoints();
     String id = "";
     try {
       long versionMin = replica.lastVersion();
-      id = node.raft().transfers().openForBackup(replica, READER);
-      if (checkpoints.use(id).lastSequence() < versionMin) {
+      id = transfers.openForBackup(replica, READER);
+      Checkpoint checkpoint = checkpoints.use(id);
+      if (checkpoint.lastSequence() < versionMin) {
         throw new IOException("it could not flush");
       }
       boolean onRequest =
           request.getDigestOnRequest() && node.view().state().allows(Feature.LARGE_DATA);
       var described =
-          describe(checkpoints.use(id), request.getArc()).setId(id).setDigestOnRequest(onRequest);
-      BackupDigest digest = prepareDigest(replica, described);
-      digests.put(id, digest);
-      answer.send(OpenBackupResponse.newBuilder().setCheckpoint(described).build());
-      if (!onRequest) {
-        sendSlowly(digest, checkpoints, id, answer);
-      }
-      while (!Context.current().isCancelled()) {
-        pause(checkpoints, id);
+          describe(checkpoint, request.getArc()).setId(id).setDigestOnRequest(onRequest);
+      try (BackupDigest digest = prepareDigest(replica, described)) {
+        ReplicaBackup backup = transfers.backup(replica, id, digest);
+        serve(backup, described.build(), transfers.backupSpace(), answer);
       }
     } catch (IOException | StorageException e) {
       throw failure(node, e);
     } finally {
       checkpoints.close(id, READER);
-      if (digests.remove(id) instanceof BackupDigest digest) {
-        digest.close();
+    }
+  }
+
+  /// Sends the checkpoint, and keeps the backup until the caller cancels or the node ends it.
+  private void serve(
+      ReplicaBackup backup,
+      ShardCheckpoint checkpoint,
+      BackupSpaceLimit space,
+      ResponseStream<OpenBackupResponse> answer)
+      throws IOException, InterruptedException {
+    backups.put(checkpoint.getId(), backup);
+    space.add(backup);
+    try {
+      answer.send(OpenBackupResponse.newBuilder().setCheckpoint(checkpoint).build());
+      if (!checkpoint.getDigestOnRequest()) {
+        sendSlowly(backup, answer);
       }
+      while (!Context.current().isCancelled()) {
+        pause(backup);
+      }
+    } finally {
+      space.remove(backup);
+      backups.remove(checkpoint.getId());
     }
   }
 
@@ -102,44 +123,36 @@ final class BackupCalls {
     }
   }
 
-  private static void sendSlowly(
-      BackupDigest digest,
-      CheckpointProvider checkpoints,
-      String id,
-      ResponseStream<OpenBackupResponse> answer)
+  private static void sendSlowly(ReplicaBackup backup, ResponseStream<OpenBackupResponse> answer)
       throws IOException, InterruptedException {
-    digest.beginAfter(0);
-    for (Deadline work = Deadline.in(WORK); digest.readPiece() > 0; ) {
+    for (Deadline work = Deadline.in(WORK); backup.hashPiece(0) > 0; ) {
       if (work.isOver()) {
         answer.awaitTaken(); // throws if the caller has gone
-        pause(checkpoints, id);
+        pause(backup);
         work = Deadline.in(WORK);
       }
     }
-    answer.send(OpenBackupResponse.newBuilder().setDigest(Responses.wrap(digest.result())).build());
+    answer.send(OpenBackupResponse.newBuilder().setDigest(Responses.wrap(backup.digest())).build());
   }
 
   @SuppressWarnings("ThreadPriorityCheck") // nothing else takes a virtual thread off its carrier
   DigestBackupResponse digest(ServingNode node, DigestBackupRequest request) {
-    if (!(digests.get(request.getCheckpoint()) instanceof BackupDigest digest)) {
-      throw failure(node, new IOException("its checkpoint is not kept any more; open another"));
-    }
     try {
-      digest.beginAfter(request.getAfterVersion());
+      if (!(backups.get(request.getCheckpoint()) instanceof ReplicaBackup backup)) {
+        throw node.raft().transfers().checkpoints().gone(request.getCheckpoint());
+      }
       long bytes = 0;
       long piece;
       do {
-        piece = digest.readPiece();
+        piece = backup.hashPiece(request.getAfterVersion());
         bytes += piece;
         Thread.yield();
       } while (piece > 0 && bytes < DIGEST_BYTES_PER_CALL);
       return DigestBackupResponse.newBuilder()
-          .setDigest(Responses.wrap(digest.result()))
+          .setDigest(Responses.wrap(backup.digest()))
           .setBytes(bytes)
           .build();
-    } catch (StorageException e) {
-      digests.remove(request.getCheckpoint()); // a second try would skip what could not be read
-      digest.close();
+    } catch (IOException e) {
       throw failure(node, e);
     }
   }
@@ -151,9 +164,8 @@ final class BackupCalls {
     }
   }
 
-  private static void pause(CheckpointProvider checkpoints, String id)
-      throws IOException, InterruptedException {
-    var _ = checkpoints.use(id);
+  private static void pause(ReplicaBackup backup) throws IOException, InterruptedException {
+    backup.keep();
     Thread.sleep(PAUSE);
   }
 

@@ -4,14 +4,18 @@ import io.ringhold.server.cluster.ReplicaCopy;
 import io.ringhold.server.raft.group.RaftPeerClient;
 import io.ringhold.server.raft.group.RaftVoters;
 import io.ringhold.server.raft.group.ShardGroup;
+import io.ringhold.server.time.PeriodicRunner;
 import io.ringhold.server.time.Time;
 import io.ringhold.server.time.Timing;
+import io.ringhold.server.transfer.BackupDigest;
+import io.ringhold.server.transfer.BackupSpaceLimit;
 import io.ringhold.server.transfer.CheckpointFetch;
 import io.ringhold.server.transfer.CheckpointProvider;
 import io.ringhold.server.transfer.CheckpointSource;
 import io.ringhold.server.transfer.CheckpointStaging;
 import io.ringhold.server.transfer.CheckpointStaging.Log;
 import io.ringhold.server.transfer.CopySpace;
+import io.ringhold.server.transfer.ReplicaBackup;
 import io.ringhold.server.transfer.RestoreUploads;
 import io.ringhold.server.transfer.TransferProgress;
 import io.ringhold.server.transfer.TransferRateLimiter;
@@ -49,6 +53,11 @@ public final class ReplicaTransfers implements AutoCloseable {
   private final CheckpointDownloads downloads;
   private final ReplicaCatchUp catchUps;
   private final CheckpointProvider checkpoints;
+  private final BackupSpaceLimit backupSpace;
+
+  /// A platform thread, because measuring a disk that hangs would block a virtual thread's carrier.
+  private final PeriodicRunner backupSpaceTimer =
+      new PeriodicRunner(Thread.ofPlatform().daemon().name("backup-space"));
 
   public ReplicaTransfers(
       Options options,
@@ -74,6 +83,8 @@ public final class ReplicaTransfers implements AutoCloseable {
             this::isCutPast,
             nanos,
             maker);
+    this.backupSpace = new BackupSpaceLimit(options.space());
+    backupSpaceTimer.every(BackupSpaceLimit.POLL_EVERY, backupSpace::poll);
   }
 
   CheckpointStaging staging(int shard) {
@@ -86,6 +97,10 @@ public final class ReplicaTransfers implements AutoCloseable {
 
   public CheckpointProvider checkpoints() {
     return checkpoints;
+  }
+
+  public BackupSpaceLimit backupSpace() {
+    return backupSpace;
   }
 
   /// Returns the progress of the shard downloads that this node runs, or is about to retry.
@@ -132,8 +147,19 @@ public final class ReplicaTransfers implements AutoCloseable {
   }
 
   /// Flushes the replica, makes a checkpoint of it for a backup to read, and returns its id.
-  public String openForBackup(Replica replica, String reader) {
+  public String openForBackup(Replica replica, String reader) throws IOException {
     return checkpoints.openForBackup(replica.store(), () -> flush.accept(replica), reader);
+  }
+
+  /// Returns the backup that consists of the replica's checkpoint `id` and of `digest`.
+  public ReplicaBackup backup(Replica replica, String id, BackupDigest digest) throws IOException {
+    return new ReplicaBackup(
+        replica.shard(),
+        replica.store(),
+        checkpoints,
+        id,
+        digest,
+        replica.stateMachine()::unreadable);
   }
 
   /// Whether a shard's Raft log is truncated past this index. False while its replica is closed.
@@ -206,6 +232,7 @@ public final class ReplicaTransfers implements AutoCloseable {
 
   @Override
   public void close() {
+    backupSpaceTimer.close();
     catchUps.close();
     checkpoints.close();
   }

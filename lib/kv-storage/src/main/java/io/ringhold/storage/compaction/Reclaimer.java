@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 /// After a pass that wrote much to free little, it backs off: the next passes leave tables alone
 /// that are nearly all live, until they find enough dead bytes in all tables together.
 ///
-/// Only one thread at a time may use it.
+/// Only one thread at a time may use it, except for [#deadBytesInCheckpoints].
 public final class Reclaimer {
   private static final int BACKOFF_PASSES = 60;
 
@@ -57,6 +57,8 @@ public final class Reclaimer {
   private long deadBytesInPass;
   private boolean wasPassCostly;
   private int backoffPasses;
+  private long linkedDeadBytesInPass;
+  private volatile long linkedDeadBytes;
 
   /// @param enoughDeadBytes once a pass over all tables has found this many dead bytes, it stops
   ///   sparing tables that are nearly all live, as it does after a pass that freed little
@@ -77,6 +79,8 @@ public final class Reclaimer {
       backoffPasses = wasPassCostly ? BACKOFF_PASSES : Math.max(0, backoffPasses - 1);
     }
     deadBytesInPass = 0;
+    linkedDeadBytes = linkedDeadBytesInPass;
+    linkedDeadBytesInPass = 0;
     wasPassCostly = false;
     for (int level = Version.LEVELS - 1; level > 0; level--) {
       for (var table : version.level(level)) {
@@ -88,10 +92,19 @@ public final class Reclaimer {
 
   public void endPass() {
     pass.clear();
+    linkedDeadBytesInPass = 0;
+    linkedDeadBytes = 0;
+  }
+
+  /// Returns the dead bytes that this pass or the last has found in tables that a checkpoint links.
+  /// Their space returns only after the checkpoint is deleted.
+  public long deadBytesInCheckpoints() {
+    return linkedDeadBytes;
   }
 
   /// Reads the next table (or all of level 0) that may have deleted, replaced or expired entries,
-  /// and plans its rewrite. Returns null if it has too few, or if no table is left to check.
+  /// and plans its rewrite. Returns null if it has too few, if a checkpoint would keep its file, or
+  /// if no table is left to check.
   public @Nullable Rewrite next(Version version, Predicate<Entry> kept, long nowMs)
       throws IOException {
     while (pass.poll() instanceof Step(var level, var wanted)) {
@@ -99,9 +112,6 @@ public final class Reclaimer {
           version.level(level).stream()
               .filter(table -> wanted == null || table.equals(wanted))
               .toList();
-      if (tables.stream().allMatch(isInCheckpoint)) {
-        continue;
-      }
       var above =
           IntStream.range(0, Math.max(1, level))
               .mapToObj(version::level)
@@ -158,6 +168,13 @@ public final class Reclaimer {
     }
     if (dead > 0) {
       long deadBytes = Math.max(live.skippedBytes(), compaction.inputBytes() * dead / entries);
+      if (compaction.inputs().anyMatch(isInCheckpoint)) {
+        linkedDeadBytesInPass += deadBytes;
+        linkedDeadBytes = Math.max(linkedDeadBytes, linkedDeadBytesInPass);
+      }
+      if (compaction.inputs().allMatch(isInCheckpoint)) {
+        return null;
+      }
       deadBytesInPass += deadBytes;
       boolean isCostly = compaction.inputBytes() - deadBytes > COSTLY_RATIO * deadBytes;
       if (isCostly && backoffPasses > 0 && deadBytesInPass < enoughDeadBytes) {

@@ -3,6 +3,7 @@ package io.ringhold.storage.memtable;
 import io.ringhold.storage.entry.Entry;
 import io.ringhold.storage.entry.EntryCursor;
 import io.ringhold.storage.entry.Span;
+import java.io.IOException;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
@@ -36,6 +37,19 @@ public final class Memtable {
   /// Adds a tombstone. Only the single writer thread may call this.
   public void delete(byte[] key, long sequence) {
     add(key, Entry.delete(sequence), NOTHING);
+  }
+
+  /// Returns a new memtable with a copy of the entries of a cursor, deletes included.
+  public static Memtable copyOf(EntryCursor entries) throws IOException {
+    var copy = new Memtable();
+    while (entries.next()) {
+      int from = entries.storedAt();
+      copy.add(
+          entries.copyOfKey(),
+          entries.tag(),
+          Arrays.copyOfRange(entries.valueBytes(), from, from + entries.storedLength()));
+    }
+    return copy;
   }
 
   private static final byte[] NOTHING = new byte[0];

@@ -6,6 +6,7 @@ import io.ringhold.storage.io.LittleEndian;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.Objects;
+import java.util.function.LongConsumer;
 import java.util.stream.IntStream;
 
 /// The index of a table, read through the cache a page at a time. Only the first key of each page
@@ -29,7 +30,7 @@ final class BlockIndex extends CacheSlots<IndexPage> {
   BlockIndex(PartReader parts, Footer footer, byte[] bytes, int end, BlockCache cache) {
     super(cache, parts.id(), footer.indexAt(), Math.ceilDiv(Block.count(bytes), IndexPage.BLOCKS));
     var whole = new Block(bytes, end);
-    checkPlaces(whole, footer.dataBytes());
+    checkPlaces(whole, footer.dataBytes(), _ -> {});
     this.cache = cache;
     table = parts.id();
     blocks = whole.count();
@@ -46,8 +47,9 @@ final class BlockIndex extends CacheSlots<IndexPage> {
     rows = new PageReader(parts, at, bytes, pages, i -> whole.row(i * IndexPage.BLOCKS), end);
   }
 
-  /// Checks that the indexed blocks cover the file's data section in order and without gaps.
-  private static void checkPlaces(Block whole, long dataBytes) {
+  /// Checks that the indexed blocks cover the file's data section in order and without gaps, and
+  /// passes the offset at which each ends to `ends`.
+  static void checkPlaces(Block whole, long dataBytes, LongConsumer ends) {
     var place = new Entry();
     var noKey = new byte[0];
     long at = 0;
@@ -62,6 +64,7 @@ final class BlockIndex extends CacheSlots<IndexPage> {
         throw new IllegalArgumentException("the place of block " + i);
       }
       at += length;
+      ends.accept(at);
     }
     if (at != dataBytes) {
       throw new IllegalArgumentException("blocks end at " + at);

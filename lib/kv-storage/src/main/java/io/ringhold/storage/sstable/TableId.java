@@ -10,8 +10,12 @@ public record TableId(long high, long low) {
     return new TableId(id.getMostSignificantBits(), id.getLeastSignificantBits());
   }
 
+  public UUID uuid() {
+    return new UUID(high, low);
+  }
+
   @Override
   public String toString() {
-    return new UUID(high, low).toString();
+    return uuid().toString();
   }
 }

@@ -1,4 +1,4 @@
-package io.ringhold.server.edge.admin;
+package io.ringhold.server.transfer;
 
 import io.ringhold.bytes.Bytes;
 import io.ringhold.ring.Arc;
@@ -7,27 +7,29 @@ import io.ringhold.storage.Cursor;
 import io.ringhold.storage.Direction;
 import io.ringhold.storage.Snapshot;
 import io.ringhold.storage.StateDigest;
+import io.ringhold.storage.StorageException;
 import org.jspecify.annotations.Nullable;
 
 /// Hashes a replica's entries to verify a backup. It works in pieces, so the backup sets its speed.
-final class BackupDigest implements AutoCloseable {
+public final class BackupDigest implements AutoCloseable {
   private static final int PIECE_BYTES = 128 << 10;
 
   private final Arc arc;
   private final long atMs;
   private final StateDigest digest = new StateDigest();
 
-  /// The snapshot to hash. It pins memtables, so it is closed and set to null when hashing begins.
-  private @Nullable Snapshot unread;
+  /// The snapshot to hash, or null once the digest is complete or closed.
+  private volatile @Nullable Snapshot snapshot;
 
   private @Nullable Cursor cursor;
   private long afterVersion;
   private Bytes result = Bytes.EMPTY;
 
-  /// Prepares to hash the keys in the hash range `arc` that have not expired at `atMs`. It takes
-  /// its own reference to `snapshot`, so the caller may close it at once.
-  BackupDigest(Snapshot snapshot, Arc arc, long atMs) {
-    unread = snapshot.withoutTablesUpTo(0);
+  /// Prepares to hash the keys in the hash range `arc` that have not expired at `atMs`. The caller
+  /// may close `snapshot` at once.
+  public BackupDigest(Snapshot snapshot, Arc arc, long atMs) {
+    // The digest may wait for hours. It must not keep a full memtable of each shard meanwhile.
+    this.snapshot = snapshot.withCopyOfMemtables();
     this.arc = arc;
     this.atMs = atMs;
   }
@@ -35,18 +37,33 @@ final class BackupDigest implements AutoCloseable {
   /// Starts hashing the entries that are newer than `version`, and reads no SSTable that has only
   /// older ones. Only the first call has an effect.
   synchronized void beginAfter(long version) {
-    if (unread instanceof Snapshot whole) {
-      unread = null;
+    if (cursor == null && snapshot instanceof Snapshot whole) {
       afterVersion = version;
-      try (whole;
-          Snapshot newer = whole.withoutTablesUpTo(version)) {
+      try (whole) {
+        Snapshot newer = whole.withoutTablesUpTo(version);
+        snapshot = newer;
         cursor = newer.scan(StorageKeys.DATA, Direction.FORWARD, atMs);
       }
     }
   }
 
-  /// Hashes about 128 KiB of further entries. Returns the bytes read, or 0 if none were left.
+  /// Returns the snapshot that the digest keeps open, or null if it is complete or closed.
+  @Nullable Snapshot snapshot() {
+    return snapshot;
+  }
+
+  /// Hashes about 128 KiB of further entries. Returns the bytes read, or 0 if none were left. After
+  /// an error the digest is closed, because a second try would skip what could not be read.
   synchronized long readPiece() {
+    try {
+      return hashPiece();
+    } catch (StorageException e) {
+      close();
+      throw e;
+    }
+  }
+
+  private long hashPiece() {
     long bytes = 0;
     while (cursor != null && bytes < PIECE_BYTES) {
       if (cursor.next()) {
@@ -69,9 +86,9 @@ final class BackupDigest implements AutoCloseable {
 
   @Override
   public synchronized void close() {
-    if (unread != null) {
-      unread.close();
-      unread = null;
+    if (snapshot instanceof Snapshot open) {
+      open.close();
+      snapshot = null;
     }
     if (cursor != null) {
       cursor.close();

@@ -1,4 +1,4 @@
-package io.ringhold.server.edge.admin;
+package io.ringhold.server.transfer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -17,6 +17,7 @@ import io.ringhold.storage.WriteBatch;
 import io.ringhold.storage.io.DiskFileSystem;
 import java.nio.file.Path;
 import java.util.Random;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -103,6 +104,23 @@ class BackupDigestTest {
     assertThat(after(1).bytes()).isEqualTo(300_000);
     assertThat(after(2).bytes()).isEqualTo(100_000);
     assertThat(after(3).bytes()).isZero();
+  }
+
+  @Test
+  void itKeepsTheUnflushedWritesBeforeItButNotTheMemtableThatLaterOnesFill() {
+    put(1);
+    shard.flush(Bytes.EMPTY);
+    shard.write(new WriteBatch().delete(key(1)).put(key(2), key(2), 5_000));
+    Bytes expected = fromAllTables(0);
+    try (Snapshot shared = shard.snapshot();
+        BackupDigest digest = digest()) {
+      put(3);
+      assertThat(Snapshot.memtableBytes(Stream.of(shared))).isGreaterThan(100_000);
+      assertThat(Snapshot.memtableBytes(Stream.ofNullable(digest.snapshot()))).isLessThan(1_000);
+      digest.beginAfter(0);
+      assertThat(digest.readPiece()).isPositive();
+      assertThat(digest.result()).isEqualTo(expected);
+    }
   }
 
   @Test
