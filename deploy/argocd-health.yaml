@@ -37,7 +37,7 @@ data:
     elseif obj.spec.hibernated then
       reached = step == "Hibernated"
     else
-      -- Deferred is the reason of a keyspace, role or user whose cluster is paused or hibernated.
+      -- Deferred is the reason of a resource that waits for the end of a pause, such as a user of a hibernated cluster.
       reached = is("Ready", "True") or step == "InMaintenance" or ready.reason == "Deferred"
     end
     return health(reached and "Healthy" or "Progressing", "Ready")

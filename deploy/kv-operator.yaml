@@ -2600,6 +2600,9 @@ spec:
                       volume:
                         description: "A directory on a PersistentVolumeClaim. You create the claim, and the operator never changes or deletes it."
                         properties:
+                          allowDeletionWithNamespace:
+                            description: "If true, you accept that all backups are deleted with the claim, and so with its namespace. Otherwise backups need a volume with the reclaim policy Retain. A restore ignores this field."
+                            type: "boolean"
                           claimName:
                             description: "Name of a PersistentVolumeClaim in this namespace."
                             maxLength: 253
@@ -4030,6 +4033,9 @@ spec:
                   volume:
                     description: "A directory on a PersistentVolumeClaim. You create the claim, and the operator never changes or deletes it."
                     properties:
+                      allowDeletionWithNamespace:
+                        description: "If true, you accept that all backups are deleted with the claim, and so with its namespace. Otherwise backups need a volume with the reclaim policy Retain. A restore ignores this field."
+                        type: "boolean"
                       claimName:
                         description: "Name of a PersistentVolumeClaim in this namespace."
                         maxLength: 253
@@ -4093,6 +4099,12 @@ spec:
                 type: "string"
               lastVerifiedRestore:
                 description: "When the last test restore succeeded. Only a KvBackupSchedule has it."
+                type: "string"
+              repository:
+                description: "The URL, or the claim and the path, that the other fields are about. Only a KvBackupSchedule has it."
+                type: "string"
+              repositoryChangeTime:
+                description: "When the schedule last got another repository. Earlier jobs do not count."
                 type: "string"
               restorableFrom:
                 description: "The earliest moment that can be restored, as the last scheduled backup has found it. Only a KvBackupSchedule has it."
@@ -4166,7 +4178,7 @@ spec:
                 default: true
                 type: "boolean"
               keep:
-                description: "How many backups stay in the repository. Those of a KvBackup count too.\nDefault: 7"
+                description: "How many backups stay in the repository. Those of a KvBackup count too. The newest backup that has passed a test restore also stays.\nDefault: 7"
                 default: 7
                 minimum: 1.0
                 type: "integer"
@@ -4628,6 +4640,9 @@ spec:
                   volume:
                     description: "A directory on a PersistentVolumeClaim. You create the claim, and the operator never changes or deletes it."
                     properties:
+                      allowDeletionWithNamespace:
+                        description: "If true, you accept that all backups are deleted with the claim, and so with its namespace. Otherwise backups need a volume with the reclaim policy Retain. A restore ignores this field."
+                        type: "boolean"
                       claimName:
                         description: "Name of a PersistentVolumeClaim in this namespace."
                         maxLength: 253
@@ -4654,7 +4669,7 @@ spec:
                 - message: "caConfigMapName and proxy are only for a repository with url"
                   rule: "!has(self.volume) || !(has(self.caConfigMapName) || has(self.proxy))"
               schedule:
-                description: "When to back up, in the format of a CronJob, in UTC.\nDefault: 0 2 * * *"
+                description: "When to back up, in the format of a CronJob, in UTC. The first backup starts at once.\nDefault: 0 2 * * *"
                 default: "0 2 * * *"
                 type: "string"
               scratch:
@@ -4678,7 +4693,7 @@ spec:
                 - message: "scratch.size is an amount of bytes, for example 10Gi"
                   rule: "isQuantity(string(self.size)) && quantity(string(self.size)).isGreaterThan(quantity('0'))"
               suspend:
-                description: "If true, no backup and no test restore starts, and no old backup is deleted. The log of changes is still uploaded, unless continuous is false.\nDefault: false"
+                description: "If true, no job starts, and no old backup is deleted. Unless continuous is false, the log of changes is still uploaded, and its pod still makes a backup if the log continues none.\nDefault: false"
                 default: false
                 type: "boolean"
               verifySchedule:
@@ -4720,6 +4735,12 @@ spec:
                 type: "string"
               lastVerifiedRestore:
                 description: "When the last test restore succeeded. Only a KvBackupSchedule has it."
+                type: "string"
+              repository:
+                description: "The URL, or the claim and the path, that the other fields are about. Only a KvBackupSchedule has it."
+                type: "string"
+              repositoryChangeTime:
+                description: "When the schedule last got another repository. Earlier jobs do not count."
                 type: "string"
               restorableFrom:
                 description: "The earliest moment that can be restored, as the last scheduled backup has found it. Only a KvBackupSchedule has it."
@@ -4799,6 +4820,9 @@ rules:
 - apiGroups: [apps]
   resources: [deployments]
   verbs: [get, create, patch]
+- apiGroups: [""]
+  resources: [events]
+  verbs: [list]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole

@@ -15,7 +15,7 @@ COPY --chmod=755 kv-server/target/quarkus-app/quarkus /opt/ringhold/server/quark
 COPY --chmod=755 kv-cli/target/lib /opt/ringhold/cli/lib
 COPY --chmod=755 kv-server/target/quarkus-app/app /opt/ringhold/server/app
 COPY --chmod=755 kv-server/target/quarkus-app/quarkus-run.jar kv-server/init /opt/ringhold/server/
-COPY --chmod=755 kv-cli/target/kv-cli.jar kv-cli/backup.jvm /opt/ringhold/cli/
+COPY --chmod=755 kv-cli/target/kv-cli.jar kv-cli/backup.jvm deploy/images/kv-server/follow-ready /opt/ringhold/cli/
 COPY --chmod=755 kv-server/server.jvm deploy/images/kv-server/pod.jvm deploy/images/dns.security /opt/ringhold/
 COPY --chmod=755 deploy/images/kv-server/kv deploy/images/kv-server/kv-server /usr/local/bin/
 

@@ -53,6 +53,9 @@ rules:
 - apiGroups: [apps]
   resources: [deployments]
   verbs: [get, create, patch]
+- apiGroups: [""]
+  resources: [events]
+  verbs: [list]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole

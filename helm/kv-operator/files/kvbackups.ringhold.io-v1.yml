@@ -497,6 +497,9 @@ spec:
                   volume:
                     description: "A directory on a PersistentVolumeClaim. You create the claim, and the operator never changes or deletes it."
                     properties:
+                      allowDeletionWithNamespace:
+                        description: "If true, you accept that all backups are deleted with the claim, and so with its namespace. Otherwise backups need a volume with the reclaim policy Retain. A restore ignores this field."
+                        type: "boolean"
                       claimName:
                         description: "Name of a PersistentVolumeClaim in this namespace."
                         maxLength: 253
@@ -560,6 +563,12 @@ spec:
                 type: "string"
               lastVerifiedRestore:
                 description: "When the last test restore succeeded. Only a KvBackupSchedule has it."
+                type: "string"
+              repository:
+                description: "The URL, or the claim and the path, that the other fields are about. Only a KvBackupSchedule has it."
+                type: "string"
+              repositoryChangeTime:
+                description: "When the schedule last got another repository. Earlier jobs do not count."
                 type: "string"
               restorableFrom:
                 description: "The earliest moment that can be restored, as the last scheduled backup has found it. Only a KvBackupSchedule has it."

@@ -2588,6 +2588,9 @@ spec:
                       volume:
                         description: "A directory on a PersistentVolumeClaim. You create the claim, and the operator never changes or deletes it."
                         properties:
+                          allowDeletionWithNamespace:
+                            description: "If true, you accept that all backups are deleted with the claim, and so with its namespace. Otherwise backups need a volume with the reclaim policy Retain. A restore ignores this field."
+                            type: "boolean"
                           claimName:
                             description: "Name of a PersistentVolumeClaim in this namespace."
                             maxLength: 253

@@ -52,3 +52,7 @@
 - apiGroups: [apps]
   resources: [deployments]
   verbs: [get, create, patch]
+# An event says why the pod that uploads the log is not ready.
+- apiGroups: [""]
+  resources: [events]
+  verbs: [list]

@@ -20,6 +20,13 @@ public final class BackupStatus {
   /// can also restore the moments between the backups, and later ones.
   public @Nullable String restorableUntil;
 
+  /// The URL, or the claim and the path, that the other fields are about. Only a KvBackupSchedule
+  /// has it.
+  public @Nullable String repository;
+
+  /// When the schedule last got another repository. Earlier jobs do not count.
+  public @Nullable String repositoryChangeTime;
+
   /// The only condition is Ready. If it is false, its message says why.
   public List<Condition> conditions = List.of();
 }

@@ -28,4 +28,8 @@ public final class BackupVolume {
   @Pattern("^" + DIRECTORY + "(/" + DIRECTORY + ")*$")
   @Size(max = 255)
   public @Nullable String path;
+
+  /// If true, you accept that all backups are deleted with the claim, and so with its namespace.
+  /// Otherwise backups need a volume with the reclaim policy Retain. A restore ignores this field.
+  public @Nullable Boolean allowDeletionWithNamespace;
 }

@@ -23,7 +23,7 @@ public final class KvBackupScheduleSpec {
   @Min(0)
   public @Nullable Integer mibPerSecond;
 
-  /// When to back up, in the format of a CronJob, in UTC.
+  /// When to back up, in the format of a CronJob, in UTC. The first backup starts at once.
   @Default("0 2 * * *")
   public String schedule = "0 2 * * *";
 
@@ -35,7 +35,8 @@ public final class KvBackupScheduleSpec {
 
   public @Nullable BackupPodSettings pod;
 
-  /// How many backups stay in the repository. Those of a KvBackup count too.
+  /// How many backups stay in the repository. Those of a KvBackup count too. The newest backup that
+  /// has passed a test restore also stays.
   @Default("7")
   @Min(1)
   public int keep = 7;
@@ -47,8 +48,8 @@ public final class KvBackupScheduleSpec {
   @Max(36500)
   public @Nullable Integer keepDays;
 
-  /// If true, no backup and no test restore starts, and no old backup is deleted. The log of
-  /// changes is still uploaded, unless continuous is false.
+  /// If true, no job starts, and no old backup is deleted. Unless continuous is false, the log of
+  /// changes is still uploaded, and its pod still makes a backup if the log continues none.
   @Default("false")
   public boolean suspend;
 

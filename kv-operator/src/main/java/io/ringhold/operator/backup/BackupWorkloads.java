@@ -1,10 +1,9 @@
 package io.ringhold.operator.backup;
 
 import static java.util.Objects.requireNonNullElse;
+import static java.util.stream.Collectors.joining;
 
-import io.fabric8.kubernetes.api.model.ContainerStateTerminated;
 import io.fabric8.kubernetes.api.model.HasMetadata;
-import io.fabric8.kubernetes.api.model.batch.v1.CronJob;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import io.fabric8.kubernetes.api.model.batch.v1.JobStatus;
 import io.fabric8.kubernetes.client.CustomResource;
@@ -20,7 +19,6 @@ import io.ringhold.operator.objects.BackupObjects;
 import io.ringhold.operator.objects.ResourceNames;
 import io.ringhold.operator.observe.NoOpApplyCache;
 import io.ringhold.operator.report.ReadyCondition;
-import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -53,6 +51,34 @@ record BackupWorkloads(KubernetesClient client) {
     }
   }
 
+  /// A wait that lasts until the user ends a pause. Argo CD treats it as healthy, or it would never
+  /// apply the commit that ends the pause.
+  static final class Deferred extends Unfinished {
+    private static final long serialVersionUID = 1L;
+
+    Deferred(String why) {
+      super(why);
+    }
+  }
+
+  /// Throws all these problems as one, which has the reason of the most serious. Returns if there
+  /// is none.
+  static void requireNone(List<Unfinished> problems) throws Unfinished {
+    if (problems.size() == 1) {
+      throw problems.getFirst();
+    }
+    String all = problems.stream().map(Unfinished::getMessage).collect(joining(" | "));
+    if (problems.stream().anyMatch(JobFailed.class::isInstance)) {
+      throw new JobFailed(all);
+    }
+    if (problems.stream().anyMatch(Blocked.class::isInstance)) {
+      throw new Blocked(all);
+    }
+    if (!problems.isEmpty()) {
+      throw new Unfinished(all);
+    }
+  }
+
   interface Work {
     /// Does the work for a resource, and returns the message for its condition on success.
     String run(BackupStatus status) throws Unfinished;
@@ -68,6 +94,8 @@ record BackupWorkloads(KubernetesClient client) {
     status.lastVerifiedRestore = before.lastVerifiedRestore;
     status.restorableFrom = before.restorableFrom;
     status.restorableUntil = before.restorableUntil;
+    status.repository = before.repository;
+    status.repositoryChangeTime = before.repositoryChangeTime;
     try {
       status.conditions =
           List.of(
@@ -77,6 +105,7 @@ record BackupWorkloads(KubernetesClient client) {
           switch (e) {
             case JobFailed _ -> "JobFailed";
             case Blocked _ -> "Blocked";
+            case Deferred _ -> "Deferred";
             default -> "Unfinished";
           };
       status.conditions =
@@ -126,9 +155,27 @@ record BackupWorkloads(KubernetesClient client) {
       throws Unfinished {
     Job job = existing(objects.job(command, options));
     if (job == null) {
+      var claims = new RepositoryClaims(client);
       Use use = command.equals("restore") ? Use.RESTORE : Use.BACK_UP;
-      job = client.resource(checkClaim(objects, use).job(command, options)).create();
+      BackupObjects checked = claims.checkClaim(objects, use);
+      if (use != Use.RESTORE && claims.riskOfDeletion(checked) instanceof String risk) {
+        throw new Blocked(risk);
+      }
+      job = client.resource(checked.job(command, options)).create();
     }
+    return completionOf(job, "the job", advice);
+  }
+
+  /// Does the same for the first job of a schedule, which has checked its claim.
+  String firstBackupTime(Job wanted) throws Unfinished {
+    Job job = existing(wanted);
+    return completionOf(
+        job == null ? client.resource(wanted).create() : job,
+        "the first backup",
+        "It is tried again in an hour, or when you delete the job");
+  }
+
+  private static String completionOf(Job job, String what, String advice) throws Unfinished {
     JobStatus status = requireNonNullElse(job.getStatus(), new JobStatus());
     if (status.getCompletionTime() != null) {
       return status.getCompletionTime();
@@ -137,32 +184,8 @@ record BackupWorkloads(KubernetesClient client) {
         status.getConditions().stream().anyMatch(condition -> condition.getType().equals("Failed"));
     String logs = ". See: kubectl logs job/" + job.getMetadata().getName();
     throw failed
-        ? new JobFailed("the job has failed. " + advice + logs)
-        : new Unfinished("the job is running" + logs);
-  }
-
-  BackupObjects checkClaim(BackupObjects objects, Use use) throws Unfinished {
-    return new RepositoryClaims(client).checkClaim(objects, use);
-  }
-
-  /// The termination message of the last pod that has succeeded. It is empty if the pod is gone.
-  String lastMessage(CronJob job) {
-    return client
-        .pods()
-        .inNamespace(job.getMetadata().getNamespace())
-        .withLabels(BackupObjects.selectorOf(job.getMetadata().getName()))
-        .list()
-        .getItems()
-        .stream()
-        .filter(pod -> "Succeeded".equals(pod.getStatus().getPhase()))
-        .max(Comparator.comparing(pod -> pod.getMetadata().getCreationTimestamp()))
-        .flatMap(pod ->
-            pod.getStatus().getContainerStatuses().stream()
-                .filter(container -> container.getName().equals("kv"))
-                .findAny())
-        .map(container -> container.getState().getTerminated())
-        .map(ContainerStateTerminated::getMessage)
-        .orElse("");
+        ? new JobFailed(what + " has failed. " + advice + logs)
+        : new Unfinished(what + " is running" + logs);
   }
 
   /// Applies an object and returns the live one. It skips the write if `unchanged` shows that
@@ -182,7 +205,8 @@ record BackupWorkloads(KubernetesClient client) {
     return applied;
   }
 
-  private <T extends HasMetadata> @Nullable T existing(T wanted) throws Unfinished {
+  /// Returns the live object of the same name, and throws if it has another owner.
+  <T extends HasMetadata> @Nullable T existing(T wanted) throws Unfinished {
     T found = client.resource(wanted).get();
     if (found != null
         && !found.hasOwnerReferenceFor(

@@ -2,125 +2,211 @@ package io.ringhold.operator.backup;
 
 import static java.util.Objects.requireNonNullElse;
 
+import io.fabric8.kubernetes.api.model.ContainerStateTerminated;
 import io.fabric8.kubernetes.api.model.apps.Deployment;
+import io.fabric8.kubernetes.api.model.apps.DeploymentStatus;
 import io.fabric8.kubernetes.api.model.batch.v1.CronJob;
-import io.fabric8.kubernetes.api.model.batch.v1.CronJobStatus;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.javaoperatorsdk.operator.api.reconciler.Context;
 import io.javaoperatorsdk.operator.api.reconciler.ControllerConfiguration;
 import io.javaoperatorsdk.operator.api.reconciler.Reconciler;
 import io.javaoperatorsdk.operator.api.reconciler.UpdateControl;
-import io.javaoperatorsdk.operator.processing.event.ResourceID;
 import io.javaoperatorsdk.operator.processing.retry.GradualRetry;
-import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.ringhold.operator.api.BackupStatus;
+import io.ringhold.operator.api.BackupVolume;
 import io.ringhold.operator.api.KvBackupSchedule;
 import io.ringhold.operator.api.KvBackupScheduleSpec;
 import io.ringhold.operator.api.KvCluster;
+import io.ringhold.operator.backup.BackupWorkloads.Blocked;
+import io.ringhold.operator.backup.BackupWorkloads.Deferred;
+import io.ringhold.operator.backup.BackupWorkloads.Unfinished;
 import io.ringhold.operator.backup.RepositoryClaims.Use;
+import io.ringhold.operator.objects.BackupClaim;
 import io.ringhold.operator.objects.BackupObjects;
 import io.ringhold.operator.observe.NoOpApplyCache;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Function;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Keeps the two CronJobs and the log shipper of a KvBackupSchedule, and publishes their status.
+/// Keeps the two CronJobs and the log shipper of a KvBackupSchedule, starts its first backup, and
+/// publishes their status.
 @ControllerConfiguration(name = "kvbackupschedule")
 @GradualRetry(maxAttempts = -1, initialInterval = 2_000, maxInterval = 60_000)
 public final class KvBackupScheduleReconciler implements Reconciler<KvBackupSchedule> {
   private static final Duration PERIOD = Duration.ofSeconds(20);
 
   private final NoOpApplyCache unchanged = new NoOpApplyCache();
+  private final KubernetesClient client;
   private final BackupWorkloads workloads;
-  private final MeterRegistry registry;
-
-  /// Whether the pod that uploads the log is available, for each schedule that should have one.
-  private final Map<ResourceID, Boolean> shippers = new ConcurrentHashMap<>();
+  private final RepositoryClaims claims;
+  private final ScheduleMeters meters;
 
   KvBackupScheduleReconciler(KubernetesClient client, MeterRegistry registry) {
+    this.client = client;
     workloads = new BackupWorkloads(client);
-    this.registry = registry;
+    claims = new RepositoryClaims(client);
+    meters = new ScheduleMeters(registry);
   }
 
   @Override
   public UpdateControl<KvBackupSchedule> reconcile(
       KvBackupSchedule schedule, Context<KvBackupSchedule> context) {
-    publish(
-        "ringhold_operator_last_backup_timestamp_seconds",
-        schedule,
-        context,
-        status -> status.lastBackup);
-    publish(
-        "ringhold_operator_last_verified_restore_timestamp_seconds",
-        schedule,
-        context,
-        status -> status.lastVerifiedRestore);
-    publishShipper(schedule, context);
+    meters.register(schedule, context);
     return BackupWorkloads.report(
             schedule, new KvBackupSchedule(), status -> apply(schedule, status))
         .rescheduleAfter(PERIOD);
   }
 
-  private String apply(KvBackupSchedule schedule, BackupStatus status)
-      throws BackupWorkloads.Unfinished {
+  private String apply(KvBackupSchedule schedule, BackupStatus status) throws Unfinished {
     KvBackupScheduleSpec spec = schedule.getSpec();
     KvCluster cluster = workloads.cluster(schedule, spec.cluster);
-    boolean hibernated = cluster.getSpec().hibernated;
-    boolean wantsShipper = spec.continuous && !hibernated;
+    boolean wantsShipper = spec.continuous && !cluster.getSpec().hibernated;
+    List<Unfinished> problems = new ArrayList<>();
     BackupObjects objects;
-    boolean hasShipper = false;
+    Deployment shipper = null;
     try {
       objects =
-          workloads.checkClaim(
+          claims.checkClaim(
               new BackupObjects(schedule, cluster, spec.repository).withSettings(spec.pod),
               spec.continuous ? Use.BACK_UP_WITH_LOG : Use.BACK_UP);
-      hasShipper = isAvailable(workloads.apply(objects.logShipper(wantsShipper), unchanged));
+      checkRiskOfDeletion(objects, problems);
+      noteRepository(objects, status);
+      shipper =
+          workloads.apply(
+              objects.logShipper(wantsShipper, spec.mibPerSecond, status.lastBackup != null),
+              unchanged);
     } finally {
       // The alert must also fire if the claim is unusable or the API server refuses the Deployment.
-      if (wantsShipper) {
-        shippers.put(ResourceID.fromResource(schedule), hasShipper);
-      } else {
-        shippers.remove(ResourceID.fromResource(schedule));
-      }
+      meters.noteShipper(schedule, wantsShipper, shipper != null && isAvailable(shipper));
     }
+    if (wantsShipper && !isAvailable(shipper)) {
+      problems.add(new Unfinished(new WorkloadPods(client, shipper).whyNothingIsRestorable()));
+    }
+    applyCreate(schedule, objects, wantsShipper ? shipper : null, status, problems);
+    applyVerify(schedule, objects, status, problems);
+    BackupWorkloads.requireNone(problems);
+    return spec.suspend ? "suspended: no job starts" : "scheduled";
+  }
+
+  /// Refuses a claim whose backups would be deleted with the namespace. A schedule that already
+  /// writes to it goes on, because backups at risk are better than none.
+  private void checkRiskOfDeletion(BackupObjects objects, List<Unfinished> problems)
+      throws Unfinished {
+    if (!(claims.riskOfDeletion(objects) instanceof String risk)) {
+      return;
+    }
+    CronJob wanted = objects.cronJob("create", List.of(), "", false);
+    if (!(workloads.existing(wanted) instanceof CronJob live)
+        || !claimsOf(live).equals(claimsOf(wanted))) {
+      throw new Blocked(risk);
+    }
+    problems.add(new Blocked("backups go on, but " + risk));
+  }
+
+  private static List<String> claimsOf(CronJob job) {
+    return job.getSpec().getJobTemplate().getSpec().getTemplate().getSpec().getVolumes().stream()
+        .filter(volume -> volume.getName().equals(BackupObjects.REPOSITORY_VOLUME))
+        .map(volume -> volume.getPersistentVolumeClaim().getClaimName())
+        .toList();
+  }
+
+  /// Forgets the backups in the status if the schedule now has another repository. A claim that was
+  /// created again under the same name is another one.
+  private static void noteRepository(BackupObjects objects, BackupStatus status) {
+    String location =
+        objects.repository().volume instanceof BackupVolume volume
+                && objects.claim() instanceof BackupClaim claim
+            ? "/%s on the claim %s (%s)"
+                .formatted(requireNonNullElse(volume.path, ""), volume.claimName, claim.uid())
+            : objects.repository().url;
+    if (status.repository != null && !status.repository.equals(location)) {
+      status.lastBackup = null;
+      status.lastVerifiedRestore = null;
+      status.restorableFrom = null;
+      status.restorableUntil = null;
+      status.repositoryChangeTime = Instant.now().truncatedTo(ChronoUnit.SECONDS).toString();
+    }
+    status.repository = location;
+  }
+
+  /// @param shipper null if no pod should upload the log
+  private void applyCreate(
+      KvBackupSchedule schedule,
+      BackupObjects objects,
+      @Nullable Deployment shipper,
+      BackupStatus status,
+      List<Unfinished> problems)
+      throws Unfinished {
+    KvBackupScheduleSpec spec = schedule.getSpec();
+    boolean isPaused = spec.suspend || objects.cluster().getSpec().hibernated;
     CronJob create =
         workloads.apply(
-            objects.cronJob(
-                "create", createOptions(spec), spec.schedule, hibernated || spec.suspend),
-            unchanged);
-    lastSuccess(create)
-        .filter(time -> !time.equals(status.lastBackup))
-        .ifPresent(time -> noteBackup(create, time, status));
+            objects.cronJob("create", createOptions(spec), spec.schedule, isPaused), unchanged);
+    var runs = ScheduledRuns.of(create, status.repositoryChangeTime);
+    if (!spec.suspend) {
+      runs.failure("backup", statusOf(schedule), status.lastBackup).ifPresent(problems::add);
+    }
+    runs.successAfter(status.lastBackup).ifPresent(time -> noteBackup(create, time, status));
+    // A shipper without a ready pod is among the problems already. It makes a backup itself, and
+    // the first job then has little left to copy. That job is for the status and for an older kv.
+    if (status.lastBackup != null || (shipper != null && !isAvailable(shipper))) {
+      return;
+    }
+    if (shipper != null && !isRolledOut(shipper)) {
+      problems.add(
+          new Unfinished("there is no backup yet, and the pod of the log is being replaced"));
+    } else if (isPaused) {
+      if (shipper == null) {
+        problems.add(
+            new Deferred(
+                "there is no backup yet, and none starts while the schedule is suspended or its cluster is hibernated"));
+      }
+    } else if (runs.isActive()) {
+      problems.add(
+          new Unfinished(
+              "the first backup is running. See: kubectl logs -l app.kubernetes.io/component="
+                  + runs.name()));
+    } else {
+      try {
+        // It deletes no old backups, so that there is time to correct a wrong `keep`.
+        var job = objects.firstBackup(BackupObjects.withRate(spec.mibPerSecond));
+        noteBackup(create, workloads.firstBackupTime(job), status);
+      } catch (Unfinished notYet) {
+        problems.add(notYet);
+      }
+    }
+  }
+
+  private void applyVerify(
+      KvBackupSchedule schedule,
+      BackupObjects objects,
+      BackupStatus status,
+      List<Unfinished> problems)
+      throws Unfinished {
+    KvBackupScheduleSpec spec = schedule.getSpec();
+    boolean isPaused = status.lastBackup == null || spec.suspend;
     CronJob verify =
         workloads.apply(
             objects
                 .withScratch(spec.scratch)
-                .cronJob(
-                    "verify",
-                    List.of(),
-                    spec.verifySchedule,
-                    status.lastBackup == null || spec.suspend),
+                .cronJob("verify", List.of(), spec.verifySchedule, isPaused),
             unchanged);
-    lastSuccess(verify).ifPresent(time -> status.lastVerifiedRestore = time);
+    var runs = ScheduledRuns.of(verify, status.repositoryChangeTime);
     if (!spec.suspend) {
-      requireNoFailure(create);
-      requireNoFailure(verify);
+      runs.failure("test restore", statusOf(schedule), status.lastVerifiedRestore)
+          .ifPresent(problems::add);
     }
-    if (wantsShipper && !hasShipper) {
-      throw new BackupWorkloads.Unfinished(
-          "no pod uploads the log, so the changes since the last backup may be in no repository. See: kubectl describe deployments,pods -l app.kubernetes.io/component=%s-follow"
-              .formatted(schedule.getMetadata().getName()));
-    }
-    if (spec.suspend) {
-      return "suspended: no backup is made";
-    }
-    return status.lastBackup == null ? "scheduled, but there is no backup yet" : "scheduled";
+    runs.successAfter(status.lastVerifiedRestore)
+        .ifPresent(time -> status.lastVerifiedRestore = time);
+  }
+
+  private static BackupStatus statusOf(KvBackupSchedule schedule) {
+    return requireNonNullElse(schedule.getStatus(), new BackupStatus());
   }
 
   private static List<String> createOptions(KvBackupScheduleSpec spec) {
@@ -133,7 +219,12 @@ public final class KvBackupScheduleReconciler implements Reconciler<KvBackupSche
   /// Records a backup's time in the status, and the restorable period from its job's termination
   /// message. If that message is gone, it clears the period, as old backups may have been deleted.
   private void noteBackup(CronJob create, String time, BackupStatus status) {
-    String[] period = workloads.lastMessage(create).split("/", -1);
+    String[] period =
+        new WorkloadPods(client, create)
+            .lastEnd("Succeeded")
+            .map(ContainerStateTerminated::getMessage)
+            .orElse("")
+            .split("/", -1);
     status.restorableFrom = period.length == 2 ? period[0] : null;
     status.restorableUntil = period.length == 2 ? period[1] : null;
     status.lastBackup = time;
@@ -144,67 +235,10 @@ public final class KvBackupScheduleReconciler implements Reconciler<KvBackupSche
         && requireNonNullElse(shipper.getStatus().getAvailableReplicas(), 0) > 0;
   }
 
-  /// Registers a gauge: 1 if the log shipper's pod is available, 0 if not, NaN if none is wanted.
-  private void publishShipper(KvBackupSchedule schedule, Context<KvBackupSchedule> context) {
-    var schedules = context.getPrimaryCache();
-    ResourceID id = ResourceID.fromResource(schedule);
-    String cluster = schedule.getSpec().cluster;
-    Gauge.builder(
-            "ringhold_operator_backup_follow_available",
-            () ->
-                schedules
-                    .get(id)
-                    .filter(now -> now.getSpec().cluster.equals(cluster))
-                    .map(_ -> shippers.get(id))
-                    .map(available -> available ? 1.0 : 0.0)
-                    .orElse(Double.NaN))
-        .tags(
-            "namespace",
-            schedule.getMetadata().getNamespace(),
-            "schedule",
-            id.getName(),
-            "cluster",
-            cluster)
-        .register(registry);
-  }
-
-  private static Optional<String> lastSuccess(CronJob job) {
-    return Optional.ofNullable(job.getStatus()).map(CronJobStatus::getLastSuccessfulTime);
-  }
-
-  private static void requireNoFailure(CronJob job) throws BackupWorkloads.Unfinished {
-    if (job.getStatus() instanceof CronJobStatus status
-        && status.getActive().isEmpty()
-        && status.getLastScheduleTime() instanceof String began
-        && lastSuccess(job).orElse("").compareTo(began) < 0) {
-      throw new BackupWorkloads.JobFailed(
-          "the last job has failed. See: kubectl logs -l app.kubernetes.io/component="
-              + job.getMetadata().getName());
-    }
-  }
-
-  /// Registers a gauge of the timestamp that `time` reads from the status, in epoch seconds. Until
-  /// there is one it shows the schedule's creation time, so alerts cover a schedule that never
-  /// worked. After the schedule's deletion it is NaN.
-  private void publish(
-      String name,
-      KvBackupSchedule schedule,
-      Context<KvBackupSchedule> context,
-      Function<BackupStatus, @Nullable String> time) {
-    var schedules = context.getPrimaryCache();
-    ResourceID id = ResourceID.fromResource(schedule);
-    Gauge.builder(
-            name,
-            () ->
-                schedules
-                    .get(id)
-                    .map(now ->
-                        requireNonNullElse(
-                            time.apply(requireNonNullElse(now.getStatus(), new BackupStatus())),
-                            now.getMetadata().getCreationTimestamp()))
-                    .map(text -> (double) Instant.parse(text).getEpochSecond())
-                    .orElse(Double.NaN))
-        .tags("namespace", schedule.getMetadata().getNamespace(), "schedule", id.getName())
-        .register(registry);
+  /// Whether no pod has earlier settings, with which it might be ready for another repository.
+  private static boolean isRolledOut(Deployment shipper) {
+    DeploymentStatus status = shipper.getStatus();
+    return Objects.equals(status.getObservedGeneration(), shipper.getMetadata().getGeneration())
+        && Objects.equals(status.getReplicas(), status.getUpdatedReplicas());
   }
 }

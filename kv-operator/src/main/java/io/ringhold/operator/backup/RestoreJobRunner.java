@@ -14,6 +14,7 @@ import io.ringhold.operator.observe.ObservedState;
 import io.ringhold.operator.report.ReadyCondition;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /// Runs the job of `spec.restoreFrom`. The job refuses a cluster that has keys, so a second one
 /// cannot overwrite data.
@@ -32,7 +33,7 @@ public record RestoreJobRunner(KubernetesClient client) {
       runJob(seen, from, status);
     }
     if (status.restoreTime != null && Services.areClosed(seen.kube())) {
-      notReady(seen, status, "the job has finished, and the Services are opened next");
+      notReady(seen, status, "Restoring", "the job has finished, and the Services are opened next");
     } else if (status.restoreTime != null && from.segment != null) {
       status.message +=
           "; restored up to a segment, so the last transactions and batches may be incomplete. Check the keys that were written last, and remove restoreFrom";
@@ -61,18 +62,34 @@ public record RestoreJobRunner(KubernetesClient client) {
             "restoreFrom has changed since the job %s started. To restore from the new source, delete the job. If its log shows that it has written keys, delete the KvCluster and its volumes, and create it again"
                 .formatted(job.getMetadata().getName()));
       }
-      status.restoreTime =
-          new BackupWorkloads(client).completion(objects, "restore", options, AFTER_FAILURE);
+      try {
+        status.restoreTime =
+            new BackupWorkloads(client).completion(objects, "restore", options, AFTER_FAILURE);
+      } catch (BackupWorkloads.JobFailed failure) {
+        notReady(
+            seen, status, "JobFailed", whatIsMissing(wanted).orElse(BackupWorkloads.why(failure)));
+      }
     } catch (BackupWorkloads.Unfinished | KubernetesClientException e) {
-      notReady(seen, status, BackupWorkloads.why(e));
+      notReady(seen, status, "Restoring", BackupWorkloads.why(e));
     }
   }
 
-  private static void notReady(ObservedState seen, KvClusterStatus status, String why) {
+  /// Says what to do if the job has restored all that it could, but something is missing.
+  private Optional<String> whatIsMissing(Job job) {
+    return new WorkloadPods(client, job)
+        .lastEnd("Failed")
+        .filter(end -> end.getExitCode() == BackupObjects.EXIT_INCOMPLETE)
+        .map(end ->
+            "the restored data is incomplete, so clients are kept out: %s. To accept it and let them in, remove restoreFrom. For another moment, delete the KvCluster and its volumes, and create it with that restoreFrom.time. See: kubectl logs job/%s"
+                .formatted(
+                    String.join("; ", WorkloadPods.complaints(end)), job.getMetadata().getName()));
+  }
+
+  private static void notReady(
+      ObservedState seen, KvClusterStatus status, String reason, String why) {
     status.message = "restoring: " + why;
     Condition restoring =
-        ReadyCondition.of(
-            seen.cluster(), seen.status().conditions, false, "Restoring", status.message);
+        ReadyCondition.of(seen.cluster(), seen.status().conditions, false, reason, status.message);
     status.conditions =
         status.conditions.stream()
             .map(condition -> isReady(condition) ? restoring : condition)

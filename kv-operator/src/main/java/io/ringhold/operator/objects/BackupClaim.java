@@ -1,10 +1,15 @@
 package io.ringhold.operator.objects;
 
+import static java.util.Objects.requireNonNullElse;
+
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import java.util.List;
 
-/// What the pods of backups have to know about the volume claim of their repository.
-public record BackupClaim(String uid, Access access) {
+/// What backups have to know about the volume claim of their repository.
+///
+/// @param volumeName empty until the claim has a volume
+/// @param storageClassName empty if the claim has no class
+public record BackupClaim(String uid, Access access, String volumeName, String storageClassName) {
   /// Who can use the volume at the same time.
   public enum Access {
     READ_WRITE_MANY,
@@ -14,7 +19,11 @@ public record BackupClaim(String uid, Access access) {
   }
 
   public static BackupClaim of(PersistentVolumeClaim claim) {
-    return new BackupClaim(claim.getMetadata().getUid(), access(claim.getSpec().getAccessModes()));
+    return new BackupClaim(
+        claim.getMetadata().getUid(),
+        access(claim.getSpec().getAccessModes()),
+        requireNonNullElse(claim.getSpec().getVolumeName(), ""),
+        requireNonNullElse(claim.getSpec().getStorageClassName(), ""));
   }
 
   private static Access access(List<String> modes) {

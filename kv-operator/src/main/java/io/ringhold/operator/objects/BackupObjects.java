@@ -1,7 +1,10 @@
 package io.ringhold.operator.objects;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNullElse;
 
+import com.google.common.hash.Hashing;
+import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.ContainerBuilder;
 import io.fabric8.kubernetes.api.model.EnvVar;
 import io.fabric8.kubernetes.api.model.HasMetadata;
@@ -11,6 +14,7 @@ import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
 import io.fabric8.kubernetes.api.model.PodSpecBuilder;
 import io.fabric8.kubernetes.api.model.PodTemplateSpec;
 import io.fabric8.kubernetes.api.model.PodTemplateSpecBuilder;
+import io.fabric8.kubernetes.api.model.ProbeBuilder;
 import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.api.model.ResourceRequirements;
 import io.fabric8.kubernetes.api.model.ResourceRequirementsBuilder;
@@ -26,6 +30,7 @@ import io.fabric8.kubernetes.api.model.batch.v1.JobSpec;
 import io.fabric8.kubernetes.api.model.batch.v1.JobSpecBuilder;
 import io.fabric8.kubernetes.api.model.batch.v1.PodFailurePolicy;
 import io.fabric8.kubernetes.api.model.batch.v1.PodFailurePolicyBuilder;
+import io.fabric8.kubernetes.client.utils.Serialization;
 import io.ringhold.operator.api.BackupPodSettings;
 import io.ringhold.operator.api.BackupRepository;
 import io.ringhold.operator.api.KvCluster;
@@ -54,11 +59,18 @@ public record BackupObjects(
   /// The name that the pods give to the volume of their repository.
   public static final String REPOSITORY_VOLUME = "repository";
 
+  /// The exit code of a job that has finished its work, but with incomplete data.
+  public static final int EXIT_INCOMPLETE = 5;
+
   private static final String TLS_DIR = "/etc/ringhold-tls";
   private static final int RETRIES = 3;
 
   /// The exit codes of `kv backup` that fail a job without retry: incomplete result, or refusal.
-  private static final List<Integer> FINAL_EXIT_CODES = List.of(5, 6);
+  private static final List<Integer> FINAL_EXIT_CODES = List.of(EXIT_INCOMPLETE, 6);
+
+  /// The image of 0.3.0 lacks the script and writes no status, so its pod is ready while it runs.
+  private static final String FOLLOW_PROBE =
+      "test ! -e /opt/ringhold/cli/follow-ready || exec /opt/ringhold/cli/follow-ready";
 
   public BackupObjects(HasMetadata owner, KvCluster cluster, BackupRepository repository) {
     this(owner, cluster, repository, new BackupPodSettings(), null, null);
@@ -95,29 +107,71 @@ public record BackupObjects(
         .withConcurrencyPolicy("Forbid")
         .withSuccessfulJobsHistoryLimit(1)
         .withNewJobTemplate()
-        // A job that hangs would keep all later ones from starting.
-        .withSpec(
-            jobSpec(command, options)
-                .edit()
-                .withActiveDeadlineSeconds(Duration.ofDays(1).toSeconds())
-                .build())
+        .withSpec(scheduledJobSpec(command, options))
         .endJobTemplate()
         .endSpec()
         .build();
   }
 
-  public Deployment logShipper(boolean runs) {
+  /// Builds the Job with which a schedule makes its first backup. Kubernetes refuses to change a
+  /// job, so a corrected repository gives it another name. An hour after its end it is deleted, and
+  /// so one that has failed is tried again.
+  public Job firstBackup(List<String> options) {
+    String hash = Hashing.sha256().hashString(Serialization.asJson(repository), UTF_8).toString();
+    return new JobBuilder()
+        .withMetadata(metadata("create"))
+        .editMetadata()
+        .withName(owner.getMetadata().getName() + "-first-" + hash.substring(0, 8))
+        .endMetadata()
+        .withSpec(scheduledJobSpec("create", options))
+        .editSpec()
+        .withTtlSecondsAfterFinished((int) Duration.ofHours(1).toSeconds())
+        .endSpec()
+        .build();
+  }
+
+  /// Builds the Deployment of `kv backup follow`. Its pod is ready while the newest moment can be
+  /// restored.
+  ///
+  /// @param mibPerSecond the rate of the backups that the pod makes by itself
+  /// @param hasBackup whether the repository is known to have a backup
+  public Deployment logShipper(boolean runs, @Nullable Integer mibPerSecond, boolean hasBackup) {
+    PodTemplateSpec pod = pod("follow", List.of(), "Always");
+    Container kv = pod.getSpec().getContainers().getFirst();
+    // These are variables, because an older kv would refuse an option that it does not know.
+    kv.getEnv().add(new EnvVar("RINGHOLD_BACKUP_STATUS_FILE", "/tmp/follow-status", null));
+    if (mibPerSecond != null) {
+      kv.getEnv().add(new EnvVar("RINGHOLD_BACKUP_RATE", rate(mibPerSecond), null));
+    }
+    kv.setReadinessProbe(
+        new ProbeBuilder()
+            .withNewExec()
+            .withCommand("sh", "-c", FOLLOW_PROBE)
+            .endExec()
+            .withPeriodSeconds(10)
+            .withTimeoutSeconds(5)
+            .withFailureThreshold(2)
+            .build());
     return new DeploymentBuilder()
         .withMetadata(metadata("follow"))
         .withNewSpec()
         .withReplicas(runs ? 1 : 0)
-        .withStrategy(placement().strategy())
+        .withStrategy(placement().strategy(hasBackup))
+        // A new pod can need hours for a backup. For Kubernetes this value means no deadline.
+        .withProgressDeadlineSeconds(Integer.MAX_VALUE)
         .withNewSelector()
         .withMatchLabels(selector("follow"))
         .endSelector()
-        .withTemplate(pod("follow", List.of(), "Always"))
+        .withTemplate(pod)
         .endSpec()
         .build();
+  }
+
+  /// Has a deadline, because a job that hangs would keep all later ones from starting.
+  private JobSpec scheduledJobSpec(String command, List<String> options) {
+    JobSpec spec = jobSpec(command, options);
+    spec.setActiveDeadlineSeconds(Duration.ofDays(1).toSeconds());
+    return spec;
   }
 
   private JobSpec jobSpec(String command, List<String> options) {
@@ -193,7 +247,7 @@ public record BackupObjects(
             .withImagePullSecrets(
                 spec.image.pullSecrets.stream().distinct().map(LocalObjectReference::new).toList())
             .withVolumes(tmp());
-    access.addTo(pod, container, command);
+    access.addTo(pod, container);
     if (!command.equals("verify")) {
       connect(
           pod, container, command.equals("restore") ? members() : ResourceNames.address(cluster));
@@ -290,8 +344,12 @@ public record BackupObjects(
   public static List<String> withRate(@Nullable Integer mibPerSecond, String... others) {
     List<String> options = new ArrayList<>(List.of(others));
     if (mibPerSecond != null) {
-      options.add("--rate=" + mibPerSecond + "MiB");
+      options.add("--rate=" + rate(mibPerSecond));
     }
     return options;
+  }
+
+  private static String rate(int mibPerSecond) {
+    return mibPerSecond + "MiB";
   }
 }

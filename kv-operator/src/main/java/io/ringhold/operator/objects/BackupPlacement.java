@@ -54,17 +54,20 @@ record BackupPlacement(PodSettings members, BackupPodSettings own, @Nullable Bac
     return all.equals(new Affinity()) ? null : all;
   }
 
-  /// Ends the old pod first, or a new one that does not fit on its machine would wait for ever. The
-  /// API server would refuse `Recreate` for a Deployment that has the defaults of a rolling update.
-  @Nullable DeploymentStrategy strategy() {
-    return labels().isEmpty()
-        ? null
-        : new DeploymentStrategyBuilder()
-            .withType("RollingUpdate")
-            .withNewRollingUpdate()
-            .withNewMaxSurge(0)
-            .withNewMaxUnavailable(1)
-            .endRollingUpdate()
-            .build();
+  /// Normally the old pod uploads the log until the new one is ready, so a new one that cannot
+  /// start causes no gap. It ends first if the pods share a machine, where the new one might never
+  /// fit. It also ends first before there is a backup, or both would be making one for hours.
+  ///
+  /// The API server would refuse `Recreate` for a Deployment that has the defaults of a rolling
+  /// update.
+  DeploymentStrategy strategy(boolean hasBackup) {
+    boolean overlaps = hasBackup && labels().isEmpty();
+    return new DeploymentStrategyBuilder()
+        .withType("RollingUpdate")
+        .withNewRollingUpdate()
+        .withNewMaxSurge(overlaps ? 1 : 0)
+        .withNewMaxUnavailable(overlaps ? 0 : 1)
+        .endRollingUpdate()
+        .build();
   }
 }

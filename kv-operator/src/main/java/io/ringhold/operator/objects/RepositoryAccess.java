@@ -32,14 +32,14 @@ record RepositoryAccess(BackupRepository repository, @Nullable BackupClaim claim
     return requireNonNullElse(repository.url, "");
   }
 
-  void addTo(PodSpecBuilder pod, ContainerBuilder container, String command) {
+  void addTo(PodSpecBuilder pod, ContainerBuilder container) {
     pod.withServiceAccountName(repository.serviceAccountName);
     if (repository.volume == null) {
       S3_SECRETS.forEach(name -> container.addToEnv(secret(name, true)));
     }
     container.addToEnv(secret("RINGHOLD_BACKUP_KEY", false));
     if (repository.volume instanceof BackupVolume volume) {
-      mount(pod, container, volume, command);
+      mount(pod, container, volume);
     } else {
       reachStore(pod, container);
     }
@@ -47,8 +47,7 @@ record RepositoryAccess(BackupRepository repository, @Nullable BackupClaim claim
 
   /// Mounts the whole volume. The kubelet would create a `subPath` as root, and the pod could not
   /// write to it on a volume that ignores `fsGroup`.
-  private void mount(
-      PodSpecBuilder pod, ContainerBuilder container, BackupVolume volume, String command) {
+  private void mount(PodSpecBuilder pod, ContainerBuilder container, BackupVolume volume) {
     // This also decides how the volume is attached, so it must be the same for all pods.
     boolean isReadOnly = claim != null && claim.access() == BackupClaim.Access.READ_ONLY_MANY;
     pod.addNewVolume()
@@ -56,7 +55,7 @@ record RepositoryAccess(BackupRepository repository, @Nullable BackupClaim claim
         .withNewPersistentVolumeClaim(volume.claimName, isReadOnly ? true : null)
         .endVolume();
     container.addToVolumeMounts(
-        isReadOnly || command.equals("verify")
+        isReadOnly
             ? StatefulSets.readOnlyMount(BackupObjects.REPOSITORY_VOLUME, VOLUME_DIR)
             : StatefulSets.mount(BackupObjects.REPOSITORY_VOLUME, VOLUME_DIR));
   }

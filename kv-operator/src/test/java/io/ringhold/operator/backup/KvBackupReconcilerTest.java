@@ -91,6 +91,11 @@ final class KvBackupReconcilerTest {
     assertThat(kubernetes.created).isEmpty();
 
     kubernetes.put(Claims.KINDS, Claims.bound("ReadWriteOnce"));
+    kubernetes.put(Claims.DISKS, Claims.disk("Delete"));
+    assertThat(reconcile()).contains("allowDeletionWithNamespace");
+    assertThat(kubernetes.created).isEmpty();
+
+    kubernetes.put(Claims.DISKS, Claims.disk("Retain"));
     assertThat(reconcile()).startsWith("False: the job is running");
     assertThat(job().getSpec().getTemplate().getSpec().getAffinity().getPodAffinity()).isNotNull();
   }

@@ -1,116 +1,31 @@
 package io.ringhold.operator.backup;
 
-import static io.ringhold.operator.observe.Resources.context;
 import static io.ringhold.operator.observe.Resources.named;
-import static io.ringhold.operator.observe.Resources.ready;
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import io.fabric8.kubernetes.api.model.EventBuilder;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.api.model.batch.v1.CronJob;
-import io.fabric8.kubernetes.api.model.batch.v1.CronJobStatusBuilder;
-import io.fabric8.kubernetes.api.model.storage.StorageClassBuilder;
+import io.fabric8.kubernetes.api.model.batch.v1.JobStatusBuilder;
 import io.fabric8.kubernetes.client.utils.Serialization;
-import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
-import io.ringhold.operator.api.BackupPodSettings;
-import io.ringhold.operator.api.KvBackupSchedule;
-import io.ringhold.operator.api.KvBackupScheduleSpec;
-import io.ringhold.operator.api.KvCluster;
-import io.ringhold.operator.api.KvClusterStatus;
 import io.ringhold.operator.api.ScratchVolume;
-import io.ringhold.operator.deploy.Rights;
-import io.ringhold.operator.observe.ApiServer;
 import io.ringhold.operator.observe.Call;
 import java.io.IOException;
 import java.time.Instant;
-import java.util.List;
-import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-final class KvBackupScheduleReconcilerTest {
-  private static final String MONDAY = "2026-12-21T02:00:00Z";
-  private static final String TUESDAY = "2026-12-22T02:00:00Z";
-
-  @AutoClose private final ApiServer kubernetes = new ApiServer().heldTo(Rights.in("shop"));
-  private final KvCluster cluster = named(new KvCluster(), "orders");
-  private final KvBackupSchedule schedule = named(new KvBackupSchedule(), "nightly");
-  private final SimpleMeterRegistry meters = new SimpleMeterRegistry();
-  private final KvBackupScheduleReconciler reconciler =
-      new KvBackupScheduleReconciler(kubernetes.client(), meters);
-
-  KvBackupScheduleReconcilerTest() throws IOException {
-    cluster.setStatus(new KvClusterStatus());
-    cluster.getStatus().clusterId = "c";
-    kubernetes.put("kvclusters", cluster);
-    schedule.setSpec(new KvBackupScheduleSpec());
-    schedule.getSpec().cluster = "orders";
-  }
-
-  private String reconcile() {
-    return ready(schedule, reconciler.reconcile(schedule, context(List.of(schedule))));
-  }
-
-  /// The spec that was applied last.
-  private JsonNode spec(String verb) {
-    return kubernetes.applied.stream()
-        .filter(applied -> applied.path().endsWith("/nightly-" + verb))
-        .toList()
-        .getLast()
-        .object()
-        .path("spec");
-  }
-
-  private void backedUp(String began, String succeeded) throws IOException {
-    CronJob job =
-        kubernetes
-            .client()
-            .resources(CronJob.class)
-            .inNamespace("shop")
-            .withName("nightly-create")
-            .require();
-    job.setStatus(
-        new CronJobStatusBuilder()
-            .withLastScheduleTime(began)
-            .withLastSuccessfulTime(succeeded)
-            .build());
-    kubernetes.put("cronjobs", job);
-  }
-
-  private void shippersAvailable(int pods) throws IOException {
-    var shipper =
-        kubernetes
-            .client()
-            .apps()
-            .deployments()
-            .inNamespace("shop")
-            .withName("nightly-follow")
-            .require();
-    kubernetes.put(
-        "deployments",
-        shipper.edit().withNewStatus().withAvailableReplicas(pods).endStatus().build());
-  }
-
-  private double shipperGauge() {
-    return meters
-        .get("ringhold_operator_backup_follow_available")
-        .tag("cluster", "orders")
-        .gauge()
-        .value();
-  }
-
-  private Instant published() {
-    return Instant.ofEpochSecond(
-        (long) meters.get("ringhold_operator_last_backup_timestamp_seconds").gauge().value());
-  }
+final class KvBackupScheduleReconcilerTest extends WithSchedule {
+  KvBackupScheduleReconcilerTest() throws IOException {}
 
   @Test
   void nothingIsVerifiedBeforeTheFirstBackup() throws IOException {
     reconcile();
     shippersAvailable(1);
-    assertThat(reconcile()).isEqualTo("True: scheduled, but there is no backup yet");
+    assertThat(reconcile()).startsWith("False: the first backup is running");
     assertThat(spec("create").toString()).contains("--keep=7");
     assertThat(spec("verify").path("suspend").asBoolean()).isTrue();
     assertThat(published()).hasToString(schedule.getMetadata().getCreationTimestamp());
@@ -127,7 +42,7 @@ final class KvBackupScheduleReconcilerTest {
     shippersAvailable(1);
     backedUp(TUESDAY, MONDAY);
     reconcile();
-    assertThat(schedule.getStatus().conditions.getFirst().getReason()).isEqualTo("JobFailed");
+    assertThat(reason()).isEqualTo("JobFailed");
     schedule.getSpec().suspend = true;
 
     assertThat(reconcile()).startsWith("True: suspended");
@@ -167,6 +82,8 @@ final class KvBackupScheduleReconcilerTest {
   @Test
   void onlyWhatHasChangedIsWrittenAgain() throws IOException {
     reconcile();
+    shippersAvailable(1);
+    reconcile();
     kubernetes.takeCalls();
     reconcile();
     assertThat(kubernetes.takeCalls()).extracting(Call::verb).containsOnly("get");
@@ -190,10 +107,178 @@ final class KvBackupScheduleReconcilerTest {
   @Test
   void aFailureIsToldAndTheLastSuccessStays() throws IOException {
     reconcile();
+    shippersAvailable(1);
     backedUp(TUESDAY, MONDAY);
 
-    assertThat(reconcile()).startsWith("False: the last job has failed").endsWith("nightly-create");
+    assertThat(reconcile())
+        .startsWith("False: the last backup has failed")
+        .endsWith("nightly-create");
     assertThat(schedule.getStatus().lastBackup).isEqualTo(MONDAY);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"create, backup", "verify, test restore"})
+  void aFailureIsToldUntilAJobSucceeds(String verb, String what) throws IOException {
+    schedule.getSpec().continuous = false;
+    reconcile();
+    backedUp(MONDAY, MONDAY);
+    ran(verb, TUESDAY, MONDAY, true);
+    assertThat(reconcile()).isEqualTo("True: scheduled");
+
+    ran(verb, TUESDAY, MONDAY, false);
+    assertThat(reconcile()).startsWith("False: the last %s has failed".formatted(what));
+    ran(verb, "2026-12-23T02:00:00Z", MONDAY, true);
+    assertThat(reconcile()).startsWith("False: the last %s has failed".formatted(what));
+
+    ran(verb, "2026-12-24T02:00:00Z", "2026-12-23T03:00:00Z", true);
+    assertThat(reconcile()).isEqualTo("True: scheduled");
+  }
+
+  @Test
+  void oneProblemHidesNoOther() throws IOException {
+    reconcile();
+    backedUp(TUESDAY, MONDAY);
+    ran("verify", TUESDAY, null, false);
+
+    assertThat(reconcile())
+        .contains("no pod uploads the log", "backup has failed", "test restore has failed");
+    assertThat(reason()).isEqualTo("JobFailed");
+  }
+
+  @Test
+  void withoutTheLogTheFirstBackupStartsAtOnceAndDeletesNothing() throws IOException {
+    schedule.getSpec().continuous = false;
+    schedule.getSpec().mibPerSecond = 20;
+    assertThat(reconcile()).startsWith("False: the first backup is running");
+    assertThat(kubernetes.created.getFirst().toString())
+        .contains("--rate=20MiB")
+        .doesNotContain("--keep");
+
+    endFirstJob(new JobStatusBuilder().addNewCondition().withType("Failed").endCondition());
+    assertThat(reconcile()).startsWith("False: the first backup has failed");
+    assertThat(reason()).isEqualTo("JobFailed");
+
+    schedule.getSpec().repository.secretName = "corrected";
+    assertThat(reconcile()).startsWith("False: the first backup is running");
+    endFirstJob(new JobStatusBuilder().withCompletionTime(MONDAY));
+    assertThat(reconcile()).isEqualTo("True: scheduled");
+    assertThat(schedule.getStatus().lastBackup).isEqualTo(MONDAY);
+    assertThat(spec("verify").path("suspend").asBoolean()).isFalse();
+    assertThat(kubernetes.created).hasSize(2);
+  }
+
+  @Test
+  void theFirstJobCopiesNothingThatAnotherPodIsCopying() throws IOException {
+    reconcile();
+    shippersAvailable(0);
+    assertThat(reconcile()).startsWith("False");
+    shippersAvailable(1, 0);
+    assertThat(reconcile()).startsWith("False");
+    shippersAvailable(1);
+    ran("create", MONDAY, null, true);
+    assertThat(reconcile()).startsWith("False: the first backup is running");
+    assertThat(kubernetes.created).isEmpty();
+  }
+
+  @Test
+  void aSuspendedScheduleWithoutABackupIsNotReadyAndHoldsUpNoSync() {
+    schedule.getSpec().continuous = false;
+    schedule.getSpec().suspend = true;
+
+    assertThat(reconcile()).startsWith("False: there is no backup yet");
+    assertThat(reason()).isEqualTo("Deferred");
+    assertThat(kubernetes.created).isEmpty();
+  }
+
+  @Test
+  void theBackupsOfAnotherRepositoryDoNotCount() throws IOException {
+    schedule.getSpec().continuous = false;
+    schedule.getSpec().repository.url = "s3://old";
+    reconcile();
+    String past = "2001-01-01T00:00:00Z";
+    endFirstJob(new JobStatusBuilder().withCompletionTime(past));
+    backedUp(past, past);
+    ran("verify", past, past, false);
+    assertThat(reconcile()).isEqualTo("True: scheduled");
+
+    schedule.getSpec().repository.url = "s3://new";
+    assertThat(reconcile()).startsWith("False: the first backup is running");
+    assertThat(schedule.getStatus().lastVerifiedRestore).isNull();
+    String changed = requireNonNull(schedule.getStatus().repositoryChangeTime);
+    assertThat(published()).hasToString(changed);
+    String later = Instant.parse(changed).plusSeconds(60).toString();
+    backedUp(past, later);
+    assertThat(reconcile()).startsWith("False: the first backup is running");
+
+    backedUp(later, later);
+    assertThat(reconcile()).isEqualTo("True: scheduled");
+  }
+
+  @Test
+  void theConditionSaysWhyNothingNewCanBeRestored() throws IOException {
+    reconcile();
+    backedUp(MONDAY, MONDAY);
+    Pod pod =
+        BackupPods.of("nightly-follow", "containerStatuses: [{name: kv, state: {running: {}}}]");
+    kubernetes.put("pods", pod);
+    probeFailed("a", pod.getMetadata().getUid(), TUESDAY, "the volume is full\n");
+    probeFailed("b", pod.getMetadata().getUid(), MONDAY, "there is no backup yet\n");
+    probeFailed("c", "another pod", "2026-12-23T02:00:00Z", "something else");
+    assertThat(reconcile())
+        .isEqualTo(
+            "False: nothing new can be restored: the volume is full. See: kubectl logs nightly-follow-1");
+
+    kubernetes.refuse("/events", 403, "forbidden");
+    assertThat(reconcile())
+        .isEqualTo("False: nothing new can be restored. See: kubectl logs nightly-follow-1");
+  }
+
+  private void probeFailed(String name, String podUid, String time, String output)
+      throws IOException {
+    var event =
+        new EventBuilder()
+            .withNewMetadata()
+            .endMetadata()
+            .withNewInvolvedObject()
+            .withUid(podUid)
+            .endInvolvedObject()
+            .withReason("Unhealthy")
+            .withMessage("Readiness probe failed: " + output)
+            .withLastTimestamp(time);
+    kubernetes.put("events", named(event.build(), name));
+  }
+
+  @Test
+  void theConditionSaysWhyThePodOfTheLogHasEnded() throws IOException {
+    kubernetes.put(
+        "pods",
+        BackupPods.of(
+            "nightly-follow",
+            """
+            containerStatuses:
+            - name: kv
+              state: {waiting: {reason: CrashLoopBackOff}}
+              lastState: {terminated: {exitCode: 1, message: "kv: an earlier failure\\nkv: the key is wrong\\n"}}
+            """));
+
+    assertThat(reconcile())
+        .startsWith(
+            "False: no pod uploads the log, so nothing new can be restored: the key is wrong. See");
+  }
+
+  @Test
+  void thePodOfTheLogGetsTheRateAndIsReplacedAtOnceOnlyBeforeTheFirstBackup() throws IOException {
+    schedule.getSpec().mibPerSecond = 20;
+    reconcile();
+    assertThat(spec("follow").findPath("env").toString())
+        .contains("{\"name\":\"RINGHOLD_BACKUP_RATE\",\"value\":\"20MiB\"}");
+    assertThat(spec("follow").path("progressDeadlineSeconds").asInt()).isEqualTo(Integer.MAX_VALUE);
+    assertThat(spec("follow").findPath("maxUnavailable").asInt()).isOne();
+
+    backedUp(MONDAY, MONDAY);
+    reconcile();
+    reconcile();
+    assertThat(spec("follow").findPath("maxUnavailable").asInt(-1)).isZero();
   }
 
   @Test
@@ -227,109 +312,17 @@ final class KvBackupScheduleReconcilerTest {
     assertThat(shipperGauge()).isZero();
 
     shippersAvailable(1);
+    backedUp(MONDAY, MONDAY);
     assertThat(reconcile()).startsWith("True");
     assertThat(shipperGauge()).isOne();
 
     shippersAvailable(0);
-    backedUp(MONDAY, MONDAY);
     assertThat(reconcile()).startsWith("False: no pod uploads the log");
     assertThat(schedule.getStatus().lastBackup).isEqualTo(MONDAY);
 
     schedule.getSpec().continuous = false;
     assertThat(reconcile()).startsWith("True");
     assertThat(shipperGauge()).isNaN();
-  }
-
-  @Test
-  void allPodsGetTheSettingsAndTheClaimWhichIsOnlyRead() throws IOException {
-    schedule.getSpec().repository.volume = Claims.volume("backups");
-    schedule.getSpec().pod = new BackupPodSettings();
-    schedule.getSpec().pod.priorityClassName = "low";
-    kubernetes.put(Claims.KINDS, Claims.bound("ReadWriteOnce"));
-
-    reconcile();
-
-    for (String verb : List.of("create", "verify", "follow")) {
-      assertThat(spec(verb).findPath("claimName").asText()).isEqualTo("backups");
-      assertThat(spec(verb).findPath("priorityClassName").asText()).isEqualTo("low");
-      assertThat(spec(verb).findValues("podAffinity")).hasSize(1);
-    }
-    assertThat(kubernetes.takeCalls())
-        .filteredOn(call -> call.resource().equals(Claims.KINDS))
-        .extracting(Call::verb)
-        .containsExactly("get");
-  }
-
-  @ParameterizedTest
-  @CsvSource(
-      delimiter = '|',
-      textBlock =
-          """
-          other         | ReadWriteOnce    | Filesystem | Bound   | Unfinished | does not exist
-          backups       | ReadWriteOnce    | Filesystem | Pending | Unfinished | is not bound
-          backups       | ReadWriteOnce    | Filesystem | Lost    | Blocked    | has lost its volume
-          backups       | ReadWriteOnce    | Block      | Bound   | Blocked    | is a block device
-          backups       | ReadWriteOncePod | Filesystem | Bound   | Blocked    | continuous: false
-          backups       | ReadOnlyMany     | Filesystem | Bound   | Blocked    | is ReadOnlyMany
-          data-orders-0 | ReadWriteOnce    | Filesystem | Bound   | Blocked    | can belong to a member
-          data-carts-7  | ReadWriteOnce    | Filesystem | Bound   | Blocked    | can belong to a member
-          """)
-  void anUnusableClaimIsToldAndNothingChanges(
-      String name, String access, String mode, String phase, String reason, String words)
-      throws IOException {
-    schedule.getSpec().repository.volume = Claims.volume(name);
-    var claim = Claims.bound(access);
-    claim.getSpec().setVolumeMode(mode);
-    claim.getStatus().setPhase(phase);
-    kubernetes.put(Claims.KINDS, claim);
-
-    assertThat(reconcile()).startsWith("False: the PersistentVolumeClaim " + name).contains(words);
-    assertThat(schedule.getStatus().conditions.getFirst().getReason()).isEqualTo(reason);
-    assertThat(kubernetes.takeCalls()).noneMatch(Call::isWrite);
-    assertThat(shipperGauge()).isZero();
-  }
-
-  @Test
-  void aClaimThatWaitsForItsFirstPodGetsOneUnlessItIsBeingDeleted() throws IOException {
-    schedule.getSpec().repository.volume = Claims.volume("backups");
-    var claim = Claims.bound("ReadWriteOnce");
-    claim.getSpec().setStorageClassName("disk");
-    claim.getStatus().setPhase("Pending");
-    kubernetes.put(Claims.KINDS, claim);
-    var disk = new StorageClassBuilder().withNewMetadata().withName("disk").endMetadata();
-    kubernetes.put("storageclasses", disk.withVolumeBindingMode("Immediate").build());
-    assertThat(reconcile()).contains("is not bound");
-
-    kubernetes.put("storageclasses", disk.withVolumeBindingMode("WaitForFirstConsumer").build());
-    assertThat(reconcile()).startsWith("False: no pod uploads the log");
-
-    claim.getMetadata().setDeletionTimestamp(MONDAY);
-    kubernetes.put(Claims.KINDS, claim);
-    assertThat(reconcile()).contains("is being deleted");
-  }
-
-  @Test
-  void withoutTheLogAClaimForOnePodIsEnough() throws IOException {
-    schedule.getSpec().repository.volume = Claims.volume("backups");
-    schedule.getSpec().continuous = false;
-    kubernetes.put(Claims.KINDS, Claims.bound("ReadWriteOncePod"));
-
-    assertThat(reconcile()).startsWith("True: scheduled");
-  }
-
-  @Test
-  void aSecondRequiredPodAffinityIsRefusedOnlyWhereThePodsMustShareAMachine() throws IOException {
-    schedule.getSpec().repository.volume = Claims.volume("backups");
-    schedule.getSpec().pod =
-        Serialization.unmarshal(
-            "affinity: {podAffinity: {requiredDuringSchedulingIgnoredDuringExecution: [{topologyKey: rack}]}}",
-            BackupPodSettings.class);
-    kubernetes.put(Claims.KINDS, Claims.bound("ReadWriteOnce"));
-    assertThat(reconcile()).contains("could never start");
-
-    kubernetes.put(Claims.KINDS, Claims.bound("ReadWriteMany"));
-    reconcile();
-    assertThat(spec("follow").findValuesAsText("topologyKey")).containsExactly("rack");
   }
 
   @Test

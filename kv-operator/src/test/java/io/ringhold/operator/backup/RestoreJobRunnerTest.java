@@ -91,6 +91,44 @@ final class RestoreJobRunnerTest {
     assertThat(advance("True").getMessage()).contains("remove restoreFrom to accept the data");
   }
 
+  @Test
+  void anIncompleteRestoreKeepsClientsOutUntilTheUserAcceptsIt() throws IOException {
+    advance("True");
+    setJobStatus(new JobStatusBuilder().addNewCondition().withType("Failed").endCondition());
+    kubernetes.put(
+        "pods",
+        BackupPods.of(
+            "orders-restore",
+            """
+            phase: Failed
+            containerStatuses:
+            - name: kv
+              state: {terminated: {exitCode: 5, message: "checked\\nkv: carts lacks 40 s\\nrestored\\n"}}
+            """));
+
+    Condition ready = advance("True");
+
+    assertThat(ready.getStatus()).isEqualTo("False");
+    assertThat(ready.getReason()).isEqualTo("JobFailed");
+    assertThat(ready.getMessage())
+        .contains("is incomplete", ": carts lacks 40 s. ", "remove restoreFrom", "restoreFrom.time")
+        .doesNotContain("try again");
+    assertThat(applyAndListOpenServices()).containsExactly("orders-peers");
+
+    cluster.getSpec().restoreFrom = null;
+    assertThat(applyAndListOpenServices()).contains("orders", "orders-ready");
+    assertThat(advance("True").getStatus()).isEqualTo("True");
+  }
+
+  @Test
+  void aClaimThatIsDeletedWithItsNamespaceCanBeRestored() throws IOException {
+    from.repository.volume = Claims.volume("backups");
+    kubernetes.put(Claims.KINDS, Claims.bound("ReadWriteOnce"));
+    kubernetes.put(Claims.DISKS, Claims.disk("Delete"));
+
+    assertThat(advance("True").getMessage()).contains("the job is running");
+  }
+
   private void setJobStatus(JobStatusBuilder status) throws IOException {
     Job job =
         kubernetes

@@ -5,10 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.client.CustomResource;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientBuilder;
+import io.fabric8.kubernetes.client.dsl.base.PatchContext;
+import io.fabric8.kubernetes.client.dsl.base.PatchType;
+import io.fabric8.kubernetes.client.utils.Serialization;
 import io.ringhold.operator.api.BackupRepository;
 import io.ringhold.operator.api.BackupStatus;
 import io.ringhold.operator.api.KvBackup;
@@ -23,10 +27,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.Executors;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -86,7 +87,7 @@ final class BackupE2E {
             spec.restoreFrom.time = time;
             spec.restoreFrom.scratch = time == null ? null : new ScratchVolume();
           });
-      cluster.awaitReady("restored");
+      cluster.awaitRestored();
       assertThat(cluster.kv("get only-in-the-log")).contains("yes");
       assertThat(cluster.kv("get ada --keyspace carts")).contains("milk");
       return cluster.kv(DIGEST);
@@ -95,16 +96,40 @@ final class BackupE2E {
 
   /// Asks the repository, because a kubelet may have deleted the output of the pod.
   static Instant logEnd(TestCluster cluster, String repository) {
+    return listed(cluster, repository, "log_until").stream()
+        .map(Instant::parse)
+        .findAny()
+        .orElse(Instant.MIN);
+  }
+
+  static List<String> backupIds(TestCluster cluster, String repository) {
+    return listed(cluster, repository, "backup");
+  }
+
+  private static List<String> listed(TestCluster cluster, String repository, String member) {
+    return inFollowPod(cluster, "kv backup list --json " + repository)
+        .lines()
+        .filter(line -> line.startsWith("{"))
+        .map(line -> Serialization.unmarshal(line, JsonNode.class).path(member))
+        .filter(JsonNode::isTextual)
+        .map(JsonNode::asText)
+        .toList();
+  }
+
+  /// Runs a shell command in the pod that uploads the log, which can reach the repository.
+  static String inFollowPod(TestCluster cluster, String command) {
     String follow =
         cluster.client.pods().inNamespace(cluster.namespace).list().getItems().stream()
+            .filter(pod -> !pod.isMarkedForDeletion())
             .map(pod -> pod.getMetadata().getName())
             .filter(name -> name.startsWith("nightly-follow-"))
             .findFirst()
             .orElseThrow();
-    Matcher end =
-        Pattern.compile("The log ends at (\\S+),")
-            .matcher(cluster.in(follow, "kv", "kv backup list " + repository));
-    return end.find() ? Instant.parse(end.group(1)) : Instant.MIN;
+    return cluster.in(follow, "kv", command);
+  }
+
+  static boolean isReady(BackupStatus status) {
+    return status.conditions.stream().anyMatch(ready -> ready.getStatus().equals("True"));
   }
 
   private TestCluster namespaceWithSecret(String namespace) {
@@ -114,19 +139,29 @@ final class BackupE2E {
   }
 
   private void backUp(TestCluster cluster) {
-    var once = new KvBackup();
-    once.setSpec(new KvBackupSpec());
-    once.getSpec().cluster = "orders";
-    once.getSpec().repository = repository;
-    create(cluster, "once", once);
-
     var schedule = new KvBackupSchedule();
     schedule.setSpec(new KvBackupScheduleSpec());
     schedule.getSpec().cluster = "orders";
     schedule.getSpec().repository = repository;
     schedule.getSpec().schedule = "* * * * *";
     schedule.getSpec().verifySchedule = "* * * * *";
+    schedule.getSpec().suspend = true;
     create(cluster, "nightly", schedule);
+    awaitStatus(schedule, BackupE2E::isReady);
+    assertThat(backupIds(cluster, requireNonNull(repository.url)))
+        .as("what follow has made by itself, before the schedule became Ready")
+        .isNotEmpty();
+
+    var once = new KvBackup();
+    once.setSpec(new KvBackupSpec());
+    once.getSpec().cluster = "orders";
+    once.getSpec().repository = repository;
+    create(cluster, "once", once);
+    client
+        .resources(KvBackupSchedule.class)
+        .inNamespace(cluster.namespace)
+        .withName("nightly")
+        .patch(PatchContext.of(PatchType.JSON_MERGE), "{\"spec\": {\"suspend\": false}}");
     awaitStatus(once, status -> status.lastBackup != null);
     awaitStatus(schedule, status -> status.lastVerifiedRestore != null);
     await()
@@ -161,9 +196,12 @@ final class BackupE2E {
 
   private <R extends CustomResource<?, BackupStatus>> void awaitStatus(
       R resource, Predicate<BackupStatus> done) {
-    client
-        .resource(resource)
-        .waitUntilCondition(
-            now -> now.getStatus() != null && done.test(now.getStatus()), 6, TimeUnit.MINUTES);
+    await()
+        .atMost(Duration.ofMinutes(6))
+        .pollInterval(Duration.ofSeconds(2))
+        .untilAsserted(() -> {
+          BackupStatus status = client.resource(resource).require().getStatus();
+          assertThat(status).as("%s", Serialization.asJson(status)).isNotNull().matches(done);
+        });
   }
 }

@@ -191,6 +191,15 @@ final class TestCluster implements AutoCloseable {
                             .equals(resource().get().getMetadata().getGeneration())));
   }
 
+  /// Fails as soon as the job of `restoreFrom` has failed.
+  void awaitRestored() {
+    await(
+        "the restore has ended",
+        status -> status.restoreTime != null || "JobFailed".equals(condition("Ready").getReason()));
+    assertThat(status().restoreTime).as("%s", status().message).isNotNull();
+    awaitReady("restored");
+  }
+
   void await(String what, Predicate<KvClusterStatus> reached) {
     await(what, TIMEOUT, reached);
   }

@@ -1,5 +1,7 @@
 package io.ringhold.operator.e2e;
 
+import static java.util.Objects.requireNonNull;
+import static java.util.function.Predicate.not;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -27,6 +29,7 @@ import io.ringhold.operator.api.KvBackupSchedule;
 import io.ringhold.operator.api.KvBackupScheduleSpec;
 import io.ringhold.operator.api.KvBackupSpec;
 import io.ringhold.operator.api.RestoreFrom;
+import io.ringhold.operator.api.ServerSettings;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -37,11 +40,13 @@ import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
-/// What docs/operate/backup.md promises for a repository on a volume.
+/// What docs/operate/backup.md promises for a repository on a volume. The default storage class
+/// must have the reclaim policy Delete, as that of kind and k3s has.
 final class VolumeBackupE2E {
   private static final String NAMESPACE = "ringhold-volume-backup";
   private static final String CLAIM = "backups";
   private static final String PATH = "shop/orders";
+  private static final String DIRECTORY = "/backups/" + PATH;
   private static final String DIGEST = "export 2>/dev/null | sha256sum";
 
   @AutoClose private final KubernetesClient client = new KubernetesClientBuilder().build();
@@ -51,13 +56,28 @@ final class VolumeBackupE2E {
     try (var cluster = new TestCluster(client, NAMESPACE)) {
       requireRefusals();
       createSecret();
-      cluster.createAndLoad();
+      cluster.create(
+          3,
+          spec -> {
+            spec.settings = new ServerSettings();
+            spec.settings.historyMib = 1;
+          });
+      cluster.awaitReady("created");
+      cluster.load();
 
       KvBackupSchedule schedule = create("nightly", schedule());
       awaitStatus("the claim is missed", schedule, says("backups does not exist"));
       assertThat(cronJobs()).isEmpty();
       PersistentVolumeClaim claim = create(CLAIM, claim());
-      KvBackup once = create("once", backup(_ -> {}));
+      awaitStatus("the claim is refused", schedule, says("allowDeletionWithNamespace"));
+      assertThat(cronJobs()).isEmpty();
+      patchSchedule("{\"repository\": {\"volume\": {\"allowDeletionWithNamespace\": true}}}");
+      awaitStatus("the first backup", schedule, status -> status.lastBackup != null);
+      KvBackup once =
+          create(
+              "once",
+              backup(spec ->
+                  requireNonNull(spec.repository.volume).allowDeletionWithNamespace = true));
       awaitStatus("a single backup", once, status -> status.lastBackup != null);
       awaitStatus("a verified backup", schedule, status -> status.lastVerifiedRestore != null);
       assertThat(pods())
@@ -65,12 +85,13 @@ final class VolumeBackupE2E {
           .isNotEmpty()
           .allMatch(pod -> "shop".equals(pod.getMetadata().getLabels().get("team")));
 
-      suspend(schedule);
+      suspend();
+      interruptTheLog(cluster, schedule);
       String inTheBackups = cluster.kv(DIGEST);
       cluster.kv("put only-in-the-log yes");
       Instant written = Instant.now();
       patiently("the log has the write")
-          .until(() -> BackupE2E.logEnd(cluster, "/backups/" + PATH).isAfter(written));
+          .until(() -> BackupE2E.logEnd(cluster, DIRECTORY).isAfter(written));
       String atTheEnd = cluster.kv(DIGEST);
       assertThat(atTheEnd).isNotEqualTo(inTheBackups);
 
@@ -87,8 +108,7 @@ final class VolumeBackupE2E {
             spec.restoreFrom = new RestoreFrom();
             spec.restoreFrom.repository = repository();
           });
-      cluster.awaitReady("restored");
-      assertThat(cluster.status().restoreTime).isNotNull();
+      cluster.awaitRestored();
       assertThat(cluster.kv("get only-in-the-log")).contains("yes");
       assertThat(cluster.kv(DIGEST)).isEqualTo(atTheEnd);
     }
@@ -109,13 +129,37 @@ final class VolumeBackupE2E {
     assertThatThrownBy(() -> create("refused", backup(mistake))).hasMessageContaining(words);
   }
 
-  /// Returns when no backup runs or can start, so that only the log can have a later write.
-  private void suspend(KvBackupSchedule schedule) {
+  /// Makes the repository refuse writes, as a full volume does, until a shard has dropped changes
+  /// that the log lacks. Returns when `follow` has made a backup after that gap.
+  private void interruptTheLog(TestCluster cluster, KvBackupSchedule schedule) {
+    awaitStatus("the log is restorable", schedule, BackupE2E::isReady);
+    List<String> before = BackupE2E.backupIds(cluster, DIRECTORY);
+    String chmod = "find " + DIRECTORY + " -ignore_readdir_race -type d -exec chmod %s {} +";
+    BackupE2E.inFollowPod(cluster, chmod.formatted("u-w"));
+    // The colon stands before the reason, which has come from the probe through an event.
+    awaitStatus("the log has stopped", schedule, says("nothing new can be restored: "));
+    for (int i = 0; i < 4; i++) {
+      cluster.in(
+          TestCluster.NAME + "-0", "head -c 600000 /dev/urandom | base64 | kv put in-the-gap -");
+    }
+    assertThat(client.resource(schedule).require().getStatus()).matches(not(BackupE2E::isReady));
+
+    BackupE2E.inFollowPod(cluster, chmod.formatted("u+w"));
+    awaitStatus("the log is restorable again", schedule, BackupE2E::isReady);
+    assertThat(BackupE2E.backupIds(cluster, DIRECTORY)).hasSizeGreaterThan(before.size());
+  }
+
+  private void patchSchedule(String spec) {
     client
         .resources(KvBackupSchedule.class)
         .inNamespace(NAMESPACE)
-        .withName(schedule.getMetadata().getName())
-        .patch(PatchContext.of(PatchType.JSON_MERGE), "{\"spec\": {\"suspend\": true}}");
+        .withName("nightly")
+        .patch(PatchContext.of(PatchType.JSON_MERGE), "{\"spec\": %s}".formatted(spec));
+  }
+
+  /// Returns when no job runs or can start, so that only `follow` can save a later write.
+  private void suspend() {
+    patchSchedule("{\"suspend\": true}");
     patiently("no job runs")
         .during(Duration.ofSeconds(4))
         .untilAsserted(() ->
@@ -170,7 +214,7 @@ final class VolumeBackupE2E {
     var spec = new KvBackupScheduleSpec();
     spec.cluster = TestCluster.NAME;
     spec.repository = repository();
-    spec.schedule = "* * * * *";
+    spec.schedule = "0 0 29 2 *"; // the first backup must not wait for it
     spec.verifySchedule = "* * * * *";
     spec.pod = labelled("team");
     var schedule = new KvBackupSchedule();

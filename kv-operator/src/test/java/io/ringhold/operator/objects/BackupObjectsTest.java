@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 final class BackupObjectsTest {
   /// A difference would restart the pod that uploads the log when the operator is upgraded.
   @Test
-  void aRepositoryInS3GetsTheObjectsThatAnOperatorWithoutVolumesHasMade() throws IOException {
+  void theObjectsOfARepositoryInS3ChangeOnlyOnPurpose() throws IOException {
     var repository = new BackupRepository();
     repository.url = "s3://backups/orders";
     repository.secretName = "backup";
@@ -42,7 +42,7 @@ final class BackupObjectsTest {
                 objects.job("restore", List.of()),
                 objects.cronJob("create", List.of("--keep=7"), "0 2 * * *", false),
                 objects.cronJob("verify", List.of(), "0 5 * * *", false),
-                objects.logShipper(true)));
+                objects.logShipper(true, null, true)));
 
     var json = new ObjectMapper();
     assertThat(json.readTree(made))
@@ -75,7 +75,7 @@ final class BackupObjectsTest {
     for (var pod :
         List.of(
             objects.job("verify", List.of()).getSpec().getTemplate(),
-            objects.logShipper(true).getSpec().getTemplate())) {
+            objects.logShipper(true, null, true).getSpec().getTemplate())) {
       var kv = pod.getSpec().getContainers().getFirst();
       assertThat(pod.getSpec().getVolumes())
           .anyMatch(volume ->
@@ -145,7 +145,7 @@ final class BackupObjectsTest {
       assertThat(pod.getSpec().getContainers().getFirst().getResources().getLimits())
           .isEqualTo(Map.of("memory", new Quantity("2Gi")));
     }
-    assertThat(objects.logShipper(true).getSpec().getSelector().getMatchLabels())
+    assertThat(objects.logShipper(true, null, true).getSpec().getSelector().getMatchLabels())
         .isEqualTo(BackupObjects.selectorOf("orders-follow"));
   }
 
@@ -202,19 +202,20 @@ final class BackupObjectsTest {
           .isEqualTo(Map.of("ringhold.io/backup-claim", "uid"));
       assertThat(pod.getMetadata().getLabels()).containsEntry("ringhold.io/backup-claim", "uid");
     }
-    var update = objects.logShipper(true).getSpec().getStrategy().getRollingUpdate();
+    var update = objects.logShipper(true, null, true).getSpec().getStrategy().getRollingUpdate();
     assertThat(update.getMaxSurge().getIntVal()).isZero();
     assertThat(pods(inAVolume(BackupClaim.Access.READ_WRITE_MANY)))
         .allMatch(pod -> pod.getSpec().getAffinity() == null);
   }
 
+  /// `verify` writes too, because it records what it has found.
   @Test
-  void podsFindTheRepositoryInTheVolumeAndVerifyCannotChangeIt() {
+  void podsFindTheRepositoryInTheVolumeAndCanWriteToIt() {
     for (var pod : pods(inAVolume(BackupClaim.Access.READ_WRITE_MANY))) {
       var kv = pod.getSpec().getContainers().getFirst();
       var mount = kv.getVolumeMounts().getLast();
       assertThat(kv.getCommand()).endsWith(mount.getMountPath() + "/shop/orders");
-      assertThat(mount.getReadOnly()).isEqualTo(kv.getCommand().contains("verify") ? true : null);
+      assertThat(mount.getReadOnly()).isNull();
       assertThat(pod.getSpec().getVolumes().getLast().getPersistentVolumeClaim())
           .isEqualTo(new PersistentVolumeClaimVolumeSource("backups", null));
       assertThat(kv.getEnv())
@@ -234,7 +235,7 @@ final class BackupObjectsTest {
             .getJobTemplate()
             .getSpec()
             .getTemplate(),
-        objects.logShipper(true).getSpec().getTemplate());
+        objects.logShipper(true, null, true).getSpec().getTemplate());
   }
 
   private static BackupObjects inAVolume(BackupClaim.Access access) {
@@ -242,7 +243,7 @@ final class BackupObjectsTest {
     repository.volume = new BackupVolume();
     repository.volume.claimName = "backups";
     repository.volume.path = "shop/orders";
-    return objects(repository).withClaim(new BackupClaim("uid", access));
+    return objects(repository).withClaim(new BackupClaim("uid", access, "", ""));
   }
 
   private static BackupObjects objects(BackupRepository repository) {

@@ -23,7 +23,7 @@ final class PlatformsTest {
     return Stream.of(
             StatefulSets.of(cluster, 3, 3).getSpec().getTemplate(),
             backups.job("create", List.of()).getSpec().getTemplate(),
-            backups.logShipper(true).getSpec().getTemplate())
+            backups.logShipper(true, null, true).getSpec().getTemplate())
         .map(template -> template.getSpec().getSecurityContext());
   }
 

@@ -233,8 +233,16 @@ public final class ApiServer implements AutoCloseable {
             .flatMap(selector -> Stream.of(selector.split(",")))
             .map(label -> label.split("="))
             .toList();
+    List<String[]> fields =
+        parameter(uri, "fieldSelector").stream()
+            .flatMap(selector -> Stream.of(selector.split(",")))
+            .map(field -> field.split("="))
+            .toList();
     return (path, object) ->
         inPlace.test(path)
+            && fields.stream()
+                .allMatch(
+                    field -> object.at("/" + field[0].replace('.', '/')).asText().equals(field[1]))
             && labels.stream()
                 .allMatch(label ->
                     object.at("/metadata/labels").path(label[0]).asText().equals(label[1]));
