@@ -204,10 +204,13 @@ groups:
     for: 3m
     labels: {severity: warning}
     annotations:
-      summary: "{{ $labels.namespace }}/{{ $labels.cluster }}: the changes of the last {{ $value | humanizeDuration }} are in no backup"
+      # While `kv backup follow` knows no moment that can be restored, it reports one in 1970.
+      summary: >-
+        {{ $labels.namespace }}/{{ $labels.cluster }}: {{ if lt $value 1e9 }}the changes of the last {{ $value | humanizeDuration }}{{ else }}the
+        newest changes{{ end }} cannot be restored
       description: >-
-        If the cluster is lost now, these changes are lost too. The log of `kv backup follow` says why it is behind. If
-        it falls further behind than the shards keep their history, you need a new backup.
+        If the cluster is lost now, these changes are lost too. Either `kv backup follow` cannot upload, or its log continues
+        no backup. Then it makes one, and the alert ends with that backup.
       runbook: docs/operations.md#ringholdbackuplogbehind
   - alert: RingholdHistoryGone
     expr: sum by (namespace, cluster) (increase(ringhold_history_gone_total{cluster!=""}[30m])) > 0
@@ -217,7 +220,7 @@ groups:
       summary: "{{ $labels.namespace }}/{{ $labels.cluster }}: a watcher or the backup log has missed changes"
       description: >-
         A reader was further behind than the shards keep their history. The data is intact. A watcher has to read its
-        keys again, and the backup log has a gap until the next backup.
+        keys again. `kv backup follow` makes a new backup, and the moments in the gap cannot be restored.
       runbook: docs/operations.md#ringholdhistorygone
   - alert: RingholdAvailableStale
     expr: max by (namespace, cluster) (ringhold_available_staleness_seconds{cluster!=""}) > 900

@@ -185,15 +185,17 @@ tests:
   - {expr: 'count by (pod) (ALERTS{alertname="RingholdSyncSlow", alertstate="firing"})', eval_time: 14m, exp_samples: []}
   - {expr: 'count by (pod) (ALERTS{alertname="RingholdSyncSlow", alertstate="firing"})', eval_time: 17m, exp_samples: [{labels: '{pod="slow"}', value: 1}]}
 
-- name: the backup log stands still, goes on, or was never shipped
+- name: the backup log stands still, goes on, was never shipped, or waits for its first backup
   interval: 1m
   input_series:
   - {series: 'ringhold_backup_archived_timestamp_seconds{namespace="n", cluster="bad"}', values: '60x20'}
   - {series: 'ringhold_backup_archived_timestamp_seconds{namespace="n", cluster="good"}', values: '1+60x20'}
   - {series: 'ringhold_backup_archived_timestamp_seconds{namespace="n", cluster="never"}', values: '0x20'}
+  - {series: 'ringhold_backup_archived_timestamp_seconds{namespace="n", cluster="first-backup"}', values: '0.001x11 720+60x8'}
   promql_expr_test:
   - {expr: 'count by (cluster) (ALERTS{alertname="RingholdBackupLogBehind", alertstate="firing"})', eval_time: 4m, exp_samples: []}
-  - {expr: 'count by (cluster) (ALERTS{alertname="RingholdBackupLogBehind", alertstate="firing"})', eval_time: 10m, exp_samples: [{labels: '{cluster="bad"}', value: 1}]}
+  - {expr: 'count by (cluster) (ALERTS{alertname="RingholdBackupLogBehind", alertstate="firing"})', eval_time: 10m, exp_samples: [{labels: '{cluster="bad"}', value: 1}, {labels: '{cluster="first-backup"}', value: 1}]}
+  - {expr: 'count by (cluster) (ALERTS{alertname="RingholdBackupLogBehind", alertstate="firing"})', eval_time: 13m, exp_samples: [{labels: '{cluster="bad"}', value: 1}]}
 
 - name: a reader misses changes now, or did long ago
   interval: 1m

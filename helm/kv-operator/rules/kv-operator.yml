@@ -127,10 +127,10 @@ groups:
     for: 5m
     labels: {severity: warning}
     annotations:
-      summary: "{{ $labels.namespace }}/{{ $labels.schedule }}: the log of {{ $labels.cluster }} is not being uploaded"
+      summary: "{{ $labels.namespace }}/{{ $labels.schedule }}: the newest changes of {{ $labels.cluster }} cannot be restored"
       description: >-
-        If the cluster is lost now, the changes since its last backup may be lost too. The pod of `kv backup follow` does
-        not run, or it has reported no upload since the nodes started. Read the events and the log of that pod.
+        If the cluster is lost now, these changes are lost too. The pod of `kv backup follow` does not run, cannot upload,
+        or is making a backup because its log continues none. `kubectl get kvbackupschedules` says which.
       runbook: docs/operations.md#ringholdbackuplogstopped
   - alert: KvOperatorNamespaceUnwatched
     expr: max by (namespace) (ringhold_operator_namespace_watched) == 0
