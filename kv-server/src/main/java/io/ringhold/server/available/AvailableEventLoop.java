@@ -387,7 +387,8 @@ final class AvailableEventLoop implements Executor, AutoCloseable {
         PeerRequests peer = requestsTo(replica.store());
         switch (request) {
           case Request.GetPage _ -> askForPage(peer, call, then);
-          case Request.GetRange _ -> peer.ask(call, CoordinatorMemoryBudget.PAGE_BYTES, then);
+          case Request.GetRange _, Request.GetChanges _, Request.GetKeys _ ->
+              peer.ask(call, CoordinatorMemoryBudget.PAGE_BYTES, then);
           case Request.Get(var key) -> peer.ask(call, budget.sizesIn(shard).of(key), then);
           case Request.GetDigest(var key) -> peer.ask(call, budget.sizesIn(shard).of(key), then);
           case Request.Reserve _ -> peer.ask(call, budget.sizesIn(shard).largest(), then);

@@ -5,6 +5,8 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.ringhold.available.Actor;
 import io.ringhold.available.Change;
+import io.ringhold.available.ChangePage;
+import io.ringhold.available.ChangePosition;
 import io.ringhold.available.Gossip;
 import io.ringhold.available.Outcome;
 import io.ringhold.available.QuorumCoordinator;
@@ -35,6 +37,7 @@ import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /// Reads and writes AVAILABLE (leaderless) keyspaces, with this node as the quorum coordinator. Its
 /// methods are thread-safe, and fail with `OVERLOADED` if too many are in flight. They check no
@@ -106,6 +109,29 @@ public final class AvailableNode implements AutoCloseable {
             (coordinator, then) -> coordinator.scan(page, call.quorums(), then),
             _ -> Optional.empty(),
             Optional.empty()));
+  }
+
+  /// Reads one page of a shard's changes and blocks.
+  ///
+  /// @param position null for the present position, without keys
+  /// @param allKeys see [QuorumCoordinator#beginChanges]
+  public ChangePage changes(Call call, @Nullable ChangePosition position, boolean allKeys)
+      throws InterruptedException {
+    return await(
+        this.<ChangePage>coordinate(
+            call,
+            1,
+            call.quorums().n()
+                * (CoordinatorMemoryBudget.PAGE_BYTES + budget.sizesIn(call.id()).largest()),
+            (coordinator, then) -> {
+              if (position == null) {
+                coordinator.beginChanges(allKeys, call.quorums(), then);
+              } else {
+                coordinator.changes(position, call.quorums(), then);
+              }
+            },
+            _ -> new ChangePage.TooFewReplicas(),
+            new ChangePage.TooFewReplicas()));
   }
 
   private Outcome sized(Call call, Bytes key, Outcome outcome) {

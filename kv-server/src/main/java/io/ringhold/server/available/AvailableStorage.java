@@ -61,6 +61,9 @@ final class AvailableStorage implements AutoCloseable {
   /// The writes that have not been passed to the store yet. An empty value is a delete.
   private final Map<Bytes, Bytes> pending = new HashMap<>();
 
+  /// When those of the pending values expire that do, in ms since 1970.
+  private final Map<Bytes, Long> expiries = new HashMap<>();
+
   private @Nullable LocalStore store;
   private long unsyncedBytes;
   private long lostThrough;
@@ -196,6 +199,11 @@ final class AvailableStorage implements AutoCloseable {
     unsyncedBytes += key.length() + value.length();
   }
 
+  void put(Bytes key, Bytes value, long expiresAtMs) {
+    put(key, value);
+    expiries.put(key, expiresAtMs);
+  }
+
   void delete(Bytes key) {
     put(key, Bytes.EMPTY);
   }
@@ -204,6 +212,12 @@ final class AvailableStorage implements AutoCloseable {
   void scan(KeyRange range, Direction direction, BiPredicate<Bytes, Bytes> visitor) {
     write();
     scan(store(), range, direction, visitor);
+  }
+
+  /// Returns a snapshot with the pending writes, which the caller must close.
+  Snapshot snapshot() {
+    write();
+    return store().snapshot();
   }
 
   /// Scans the store without the pending writes. Any thread may call this.
@@ -253,11 +267,12 @@ final class AvailableStorage implements AutoCloseable {
         if (value.length() == 0) {
           batch.delete(key);
         } else {
-          batch.put(key, value);
+          batch.put(key, value, expiries.getOrDefault(key, Versioned.NEVER));
         }
       });
       store().write(batch, Durability.NONE);
       pending.clear();
+      expiries.clear();
     }
   }
 
@@ -265,6 +280,7 @@ final class AvailableStorage implements AutoCloseable {
   @Override
   public void close() {
     pending.clear();
+    expiries.clear();
     unsyncedBytes = 0;
     try (var _ = store) {
       store = null;

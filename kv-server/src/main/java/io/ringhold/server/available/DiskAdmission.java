@@ -24,7 +24,9 @@ record DiskAdmission(Predicate<DiskUse> hasRoom) {
               Request.GetStatus _,
               Request.GetHashes _,
               Request.GetPage _,
-              Request.GetRange _ ->
+              Request.GetRange _,
+              Request.GetChanges _,
+              Request.GetKeys _ ->
               true;
         };
   }

@@ -3,6 +3,7 @@ package io.ringhold.server.available;
 import com.google.common.primitives.Ints;
 import com.google.common.primitives.Longs;
 import io.ringhold.available.Actor;
+import io.ringhold.available.ChangePosition;
 import io.ringhold.available.Range;
 import io.ringhold.available.ReplicaStore;
 import io.ringhold.available.Reply;
@@ -36,6 +37,7 @@ record ReplicaRowStore(AvailableStorage storage, Bytes prefix, RowSizeEstimator 
   private static final byte SEEN = 1;
   private static final byte SIBLINGS = 2;
   private static final byte INDEX = 3;
+  private static final byte REMOVED = 4;
   private static final Bytes PRESENT = Bytes.wrap(new byte[1]);
 
   /// Returns a replica's key prefix. It includes the epoch in which the replica was placed here, so
@@ -90,6 +92,20 @@ record ReplicaRowStore(AvailableStorage storage, Bytes prefix, RowSizeEstimator 
   public void remove(int leaf, Bytes key) {
     storage.delete(key(SIBLINGS, key));
     storage.delete(indexKey(leaf, key));
+    long expiresAtMs = System.currentTimeMillis() + ChangedRows.REMOVALS_KEPT.toMillis();
+    storage.put(key(REMOVED, key), PRESENT, expiresAtMs);
+  }
+
+  @Override
+  public Reply.Changes changes(ChangePosition.Mark after, Bytes from) {
+    try (Snapshot snapshot = storage.snapshot()) {
+      return changes(snapshot, after, from);
+    }
+  }
+
+  private Reply.Changes changes(Snapshot snapshot, ChangePosition.Mark after, Bytes from) {
+    return new ChangedRows(key(SIBLINGS, Bytes.EMPTY), key(REMOVED, Bytes.EMPTY))
+        .list(snapshot, after, from, System.currentTimeMillis());
   }
 
   @Override
@@ -148,6 +164,9 @@ record ReplicaRowStore(AvailableStorage storage, Bytes prefix, RowSizeEstimator 
           new RowPrefetch(store -> rowsOfLeaf(store, page.leaf(), page.from()), ReadMode.WAITING);
       case Request.GetRange page ->
           new RowPrefetch(store -> passPage(store, page), ReadMode.REFUSABLE);
+      case Request.GetChanges page ->
+          new RowPrefetch(store -> passChanges(store, page), ReadMode.REFUSABLE);
+      case Request.GetKeys(var keys) -> prefetchOf(keys);
       case Request.Reserve _, Request.GetStatus _, Request.GetHashes _ -> null;
     };
   }
@@ -178,6 +197,14 @@ record ReplicaRowStore(AvailableStorage storage, Bytes prefix, RowSizeEstimator 
           rows++) {
         bytes += cursor.current().valueLength();
       }
+    }
+    return List.of();
+  }
+
+  /// Reads the rows of a page of changes into the cache. Returns no keys for further reads.
+  private List<Bytes> passChanges(LocalStore store, Request.GetChanges page) {
+    try (Snapshot snapshot = store.snapshot()) {
+      var _ = changes(snapshot, page.after(), page.from());
     }
     return List.of();
   }

@@ -66,7 +66,9 @@ public enum Feature {
   /// One pinned read view serves several snapshots. Older builds would pin it for only one of them.
   SHARED_SNAPSHOTS(13),
   /// The meta group keeps the replaced catalogs. Older builds would change a catalog without that.
-  CATALOG_HISTORY(13);
+  CATALOG_HISTORY(13),
+  /// Replicas of AVAILABLE keyspaces list their changes. Older builds forget the keys they remove.
+  AVAILABLE_CHANGES(13);
 
   private final int level;
 

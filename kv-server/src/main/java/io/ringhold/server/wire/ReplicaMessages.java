@@ -12,6 +12,7 @@ import io.ringhold.api.peer.v1.ReplicaRequest;
 import io.ringhold.api.peer.v1.ShardEpoch;
 import io.ringhold.api.v1.UpdateRequest;
 import io.ringhold.available.Change;
+import io.ringhold.available.ChangePosition.Mark;
 import io.ringhold.available.Gossip;
 import io.ringhold.available.Range;
 import io.ringhold.available.Refusal;
@@ -72,6 +73,13 @@ public final class ReplicaMessages {
               .setEnd(wrap(Objects.requireNonNullElse(range.keys().to(), Bytes.EMPTY)))
               .setReverse(range.reverse())
               .setLimit(keysMax);
+      case Request.GetChanges(var after, var from) ->
+          wire.getGetChangesBuilder()
+              .setAfterSequence(after.sequence())
+              .setAfterAtMs(after.atMs())
+              .setFrom(wrap(from));
+      case Request.GetKeys(var keys) ->
+          wire.getGetKeysBuilder().addAllKeys(keys.stream().map(Responses::wrap).toList());
     }
     return wire.build();
   }
@@ -111,6 +119,12 @@ public final class ReplicaMessages {
                 new Range(new KeyRange(bytes(range.getStart()), to), range.getReverse()),
                 (int) range.getLimit());
           }
+          case GET_CHANGES -> {
+            var page = wire.getGetChanges();
+            yield new Request.GetChanges(
+                new Mark(page.getAfterSequence(), page.getAfterAtMs()), bytes(page.getFrom()));
+          }
+          case GET_KEYS -> new Request.GetKeys(keys(wire.getGetKeys().getKeysList()));
           case KIND_NOT_SET -> throw new IllegalArgumentException("a request of an unknown kind");
         };
     ShardEpoch shard = wire.getShard();
@@ -162,6 +176,17 @@ public final class ReplicaMessages {
           page.setNext(wrap(next));
         }
       }
+      case Reply.Changes(var keys, var next, var now, boolean hasAllRemovals) -> {
+        var page =
+            wire.getChangesBuilder()
+                .addAllKeys(keys.stream().map(Responses::wrap).toList())
+                .setSequence(now.sequence())
+                .setAtMs(now.atMs())
+                .setHasAllRemovals(hasAllRemovals);
+        if (next != null) {
+          page.setNext(wrap(next));
+        }
+      }
       case Reply.Refused(var refusal) ->
           wire.getOverLimitBuilder().setReason(refusal.reason()).setRemedy(refusal.remedy());
       case Reply.WrongEpoch(long epoch) -> wire.setWrongEpoch(epoch);
@@ -188,6 +213,14 @@ public final class ReplicaMessages {
         page.getKeysList()
             .forEach(row -> keys.put(bytes(row.getKey()), siblings(row.getSiblings())));
         yield new Reply.Page(keys, page.hasNext() ? bytes(page.getNext()) : null);
+      }
+      case CHANGES -> {
+        var page = wire.getChanges();
+        yield new Reply.Changes(
+            keys(page.getKeysList()),
+            page.hasNext() ? bytes(page.getNext()) : null,
+            new Mark(page.getSequence(), page.getAtMs()),
+            page.getHasAllRemovals());
       }
       case OVER_LIMIT -> {
         var over = wire.getOverLimit();
@@ -222,6 +255,10 @@ public final class ReplicaMessages {
                     rumour.getStoreId(), rumour.getIncarnation(), rumour.getSuspected()))
             .toList();
     return new Gossip.Message(from, wire.getProber(), wire.getTarget(), wire.getAck(), rumours);
+  }
+
+  private static List<Bytes> keys(List<ByteString> wire) {
+    return wire.stream().map(RequestReader::bytes).toList();
   }
 
   private static KeySiblings row(Bytes key, Siblings siblings) {

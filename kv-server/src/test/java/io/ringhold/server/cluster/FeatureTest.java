@@ -32,7 +32,9 @@ class FeatureTest {
             "12 KEYSPACE_HISTORY",
             "12 ANCHOR_COMMITS_LAST",
             "13 IDEMPOTENCY_KEYS",
-            "13 SHARED_SNAPSHOTS");
+            "13 SHARED_SNAPSHOTS",
+            "13 CATALOG_HISTORY",
+            "13 AVAILABLE_CHANGES");
   }
 
   @Test

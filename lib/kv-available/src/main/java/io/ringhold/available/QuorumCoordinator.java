@@ -31,6 +31,18 @@ public final class QuorumCoordinator {
     new QuorumScan(group, page, quorums.r(), then).begin();
   }
 
+  /// Returns a page without keys, whose position is the present.
+  ///
+  /// @param allKeys whether all keys count as changed in the first pass from that position
+  public void beginChanges(boolean allKeys, Quorums quorums, Consumer<ChangePage> then) {
+    new QuorumChanges(group, quorums, then).begin(allKeys);
+  }
+
+  /// Reads the next page of the keys that have changed since a position, with their values.
+  public void changes(ChangePosition position, Quorums quorums, Consumer<ChangePage> then) {
+    new QuorumChanges(group, quorums, then).read(position);
+  }
+
   /// Returns how many read repairs this coordinator has sent to stale replicas.
   public long repairs() {
     return repairs;

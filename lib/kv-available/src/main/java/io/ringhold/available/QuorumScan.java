@@ -1,6 +1,8 @@
 package io.ringhold.available;
 
 import io.ringhold.bytes.Bytes;
+import java.util.Collection;
+import java.util.Comparator;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -49,17 +51,21 @@ final class QuorumScan {
     boolean isQuorum = group.set().isQuorum(pages.keySet(), r);
     if (!answered && (isQuorum || awaited == 0)) {
       answered = true;
-      then.accept(isQuorum ? Optional.of(merged()) : Optional.empty());
+      then.accept(
+          isQuorum
+              ? Optional.of(merged(pages.values(), request.range().order(), group.policy()))
+              : Optional.empty());
     }
   }
 
-  private Reply.Page merged() {
-    var order = request.range().order();
+  /// Merges the pages of several replicas, as far as all of them reach.
+  static Reply.Page merged(
+      Collection<Reply.Page> pages, Comparator<Bytes> order, ConflictPolicy policy) {
     var keys = new TreeMap<Bytes, Siblings>(order);
-    for (var page : pages.values()) {
-      page.keys().forEach((key, siblings) -> keys.merge(key, siblings, group.policy()::merge));
+    for (var page : pages) {
+      page.keys().forEach((key, siblings) -> keys.merge(key, siblings, policy::merge));
     }
-    return pages.values().stream()
+    return pages.stream()
         .flatMap(page -> Stream.ofNullable(page.next()))
         .min(order)
         .map(next -> new Reply.Page(keys.headMap(next), next))

@@ -85,6 +85,8 @@ public final class Replica {
       case Request.GetHashes(int node) -> new Reply.Hashes(contents.tree().children(node));
       case Request.GetPage page -> contents.page(page);
       case Request.GetRange range -> contents.range(range);
+      case Request.GetChanges(var after, var from) -> contents.changes(after, from);
+      case Request.GetKeys(var keys) -> contents.page(keys, (_, _) -> true);
     };
   }
 

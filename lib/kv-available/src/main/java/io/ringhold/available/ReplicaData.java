@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
@@ -142,19 +143,29 @@ final class ReplicaData {
   Reply.Page page(Request.GetPage request) {
     var keys = new TreeSet<>(keys(request.leaf(), request.from()));
     keys.addAll(request.digests().keySet());
-    var differing = new TreeMap<Bytes, Siblings>();
+    return page(
+        keys, (key, siblings) -> siblings.digest(key) != request.digests().getOrDefault(key, 0L));
+  }
+
+  /// Returns a page with the first of the ascending `keys` that are `wanted`.
+  Reply.Page page(Collection<Bytes> keys, BiPredicate<Bytes, Siblings> wanted) {
+    var page = new TreeMap<Bytes, Siblings>();
     long bytes = 0;
     for (var key : keys) {
       var siblings = get(key);
-      if (siblings.digest(key) != request.digests().getOrDefault(key, 0L)) {
+      if (wanted.test(key, siblings)) {
         bytes += key.length() + siblings.bytes();
-        if (bytes > Reply.Page.BYTES && !differing.isEmpty()) {
-          return new Reply.Page(differing, key);
+        if (bytes > Reply.Page.BYTES && !page.isEmpty()) {
+          return new Reply.Page(page, key);
         }
-        differing.put(key, siblings);
+        page.put(key, siblings);
       }
     }
-    return new Reply.Page(differing, null);
+    return new Reply.Page(page, null);
+  }
+
+  Reply.Changes changes(ChangePosition.Mark after, Bytes from) {
+    return store.changes(after, from);
   }
 
   Reply.Page range(Request.GetRange request) {

@@ -32,6 +32,10 @@ public interface ReplicaStore {
   /// Visits the keys of a range in its order, until the visitor returns false.
   void scan(Range range, BiPredicate<Bytes, Siblings> visitor);
 
+  /// Lists keys that were stored or removed after a mark, starting at the key `from`. The work
+  /// depends on what has changed, and not on the number of keys.
+  Reply.Changes changes(ChangePosition.Mark after, Bytes from);
+
   /// Returns the saved counter that numbers this replica's writes, or 0 on a new disk.
   long counter();
 

@@ -29,6 +29,15 @@ public sealed interface Reply {
     public static final long BYTES = 256 << 10;
   }
 
+  /// A page of the keys that were written or removed after a mark.
+  ///
+  /// @param next the key with which the next page begins; null on the last
+  /// @param now the state of the replica that was read
+  /// @param hasAllRemovals false if the replica may have forgotten keys that it removed since
+  record Changes(
+      List<Bytes> keys, @Nullable Bytes next, ChangePosition.Mark now, boolean hasAllRemovals)
+      implements Reply {}
+
   /// The request was refused, and was not carried out.
   record Refused(Refusal refusal) implements Reply {}
 
@@ -47,6 +56,7 @@ public sealed interface Reply {
               keys.entrySet().stream()
                   .mapToLong(one -> 256 + one.getKey().length() + one.getValue().bytes())
                   .sum();
+          case Changes page -> page.keys().stream().mapToLong(key -> 16L + key.length()).sum();
           default -> 0;
         };
   }

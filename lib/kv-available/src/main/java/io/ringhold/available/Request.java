@@ -1,6 +1,7 @@
 package io.ringhold.available;
 
 import io.ringhold.bytes.Bytes;
+import java.util.List;
 import java.util.Map;
 
 /// An RPC request to an AVAILABLE [Replica]. It may be lost, come late, or come twice.
@@ -33,6 +34,12 @@ public sealed interface Request {
   /// Asks for a [Reply.Page] with the first keys of a range, deleted ones included.
   record GetRange(Range range, int keysMax) implements Request {}
 
+  /// Asks for the [Reply.Changes] after a mark of the replica, starting at the key `from`.
+  record GetChanges(ChangePosition.Mark after, Bytes from) implements Request {}
+
+  /// Asks for a [Reply.Page] with the first of these ascending keys, absent ones included.
+  record GetKeys(List<Bytes> keys) implements Request {}
+
   /// Returns the estimated size of the request in memory and on the wire.
   default long bytes() {
     return 64
@@ -44,6 +51,8 @@ public sealed interface Request {
           case GetPage page ->
               page.digests().keySet().stream().mapToLong(key -> 16L + key.length()).sum();
           case GetRange(var range, _) -> 2L * range.keys().from().length();
+          case GetChanges(_, var from) -> from.length();
+          case GetKeys(var keys) -> keys.stream().mapToLong(key -> 16L + key.length()).sum();
           case Reserve _, GetStatus _, GetHashes _ -> 0;
         };
   }

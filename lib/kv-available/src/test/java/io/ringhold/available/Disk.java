@@ -1,5 +1,6 @@
 package io.ringhold.available;
 
+import io.ringhold.available.ChangePosition.Mark;
 import io.ringhold.bytes.Bytes;
 import io.ringhold.bytes.KeyRange;
 import java.util.ArrayDeque;
@@ -7,6 +8,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.BiPredicate;
@@ -19,11 +21,19 @@ final class Disk implements ReplicaStore {
 
   private final Map<Bytes, Row> rows = new TreeMap<>();
   private final Deque<Runnable> undo = new ArrayDeque<>();
+
+  /// The sequence number of the last change of each key, also of a removed one.
+  private final NavigableMap<Bytes, Long> changedAt = new TreeMap<>();
+
+  private long sequence;
   private long counter;
   private VersionVector seen = VersionVector.EMPTY;
 
   /// Is given what follows a prefetch, and returns whether it will run that later.
   Predicate<Runnable> defers = _ -> false;
+
+  /// As a negative control, it lists no removed keys, and does not admit that.
+  boolean hidesRemovals;
 
   boolean isSynced() {
     return undo.isEmpty();
@@ -44,6 +54,8 @@ final class Disk implements ReplicaStore {
   Disk copy() {
     var copy = new Disk();
     copy.rows.putAll(rows);
+    copy.changedAt.putAll(changedAt);
+    copy.sequence = sequence;
     copy.counter = counter;
     copy.seen = seen;
     return copy;
@@ -102,6 +114,22 @@ final class Disk implements ReplicaStore {
             .allMatch(row -> visitor.test(row.getKey(), row.getValue().siblings()));
   }
 
+  /// Lists three keys at a time. The time of a mark only tells it from [Mark#NONE].
+  @Override
+  public Reply.Changes changes(Mark after, Bytes from) {
+    List<Bytes> keys =
+        changedAt.tailMap(from).entrySet().stream()
+            .filter(key -> key.getValue() > after.sequence())
+            .map(Map.Entry::getKey)
+            .filter(key -> !hidesRemovals || rows.containsKey(key))
+            .toList();
+    return new Reply.Changes(
+        keys.stream().limit(3).toList(),
+        keys.size() > 3 ? keys.get(3) : null,
+        new Mark(sequence, 1),
+        !after.equals(Mark.NONE));
+  }
+
   @Override
   public long counter() {
     return counter;
@@ -127,6 +155,7 @@ final class Disk implements ReplicaStore {
   }
 
   private void remember(Bytes key, @Nullable Row before) {
+    changedAt.put(key, ++sequence);
     undo.push(() -> rows.compute(key, (_, _) -> before));
   }
 }

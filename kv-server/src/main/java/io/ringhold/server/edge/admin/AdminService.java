@@ -12,6 +12,8 @@ import io.ringhold.api.admin.v1.MarkDigestRequest;
 import io.ringhold.api.admin.v1.MarkDigestResponse;
 import io.ringhold.api.admin.v1.OpenBackupRequest;
 import io.ringhold.api.admin.v1.OpenBackupResponse;
+import io.ringhold.api.admin.v1.ReadAvailableChangesRequest;
+import io.ringhold.api.admin.v1.ReadAvailableChangesResponse;
 import io.ringhold.api.admin.v1.ReadDigestRequest;
 import io.ringhold.api.admin.v1.ReadDigestResponse;
 import io.ringhold.api.admin.v1.ReadHistoryRequest;
@@ -71,6 +73,7 @@ public class AdminService implements BindableService {
                 AdminGrpc.getStatusMethod(),
                 (request, answer) -> CallRunner.unary(answer, () -> status(request)))
             .raw(AdminGrpc.getReadHistoryMethod(), this::readHistory)
+            .raw(AdminGrpc.getReadAvailableChangesMethod(), this::readAvailableChanges)
             .raw(
                 AdminGrpc.getRecoverMethod(),
                 (request, answer) ->
@@ -191,6 +194,11 @@ public class AdminService implements BindableService {
         answer,
         request.getWait() ? 0 : RequestLimits.PAGE_BYTES_MAX,
         () -> ShardReads.history(nodes.serving(), request, CallRunner.caller().endsHere()));
+  }
+
+  private void readAvailableChanges(
+      ReadAvailableChangesRequest request, StreamObserver<ReadAvailableChangesResponse> answer) {
+    CallRunner.reading(answer, 0, () -> AvailableChangeCalls.read(nodes.serving(), request));
   }
 
   private void openBackup(

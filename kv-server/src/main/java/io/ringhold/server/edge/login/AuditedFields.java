@@ -19,6 +19,9 @@ final class AuditedFields {
       ReadHistoryRequest arc after_version old_values record_ms wait advance_time
       ReadHistoryRequest archived_at_ms keyspace_id ranges
       ReadHistoryRequest.Range start end
+      ReadAvailableChangesRequest keyspace_id shard position all_keys
+      AvailablePosition read pass next_key pass_began_at_ms complete_at_ms
+      AvailablePosition.Mark store_id incarnation sequence at_ms
       OpenBackupRequest cluster_id arc digest_on_request
       DigestBackupRequest checkpoint after_version
       ReadBackupFileRequest checkpoint file

@@ -58,6 +58,7 @@ public enum MethodPermission {
           Map.entry(ADMIN_SERVICE + "InstallShard", ADMIN),
           Map.entry(ADMIN_SERVICE + "RestoreValue", ADMIN),
           Map.entry(ADMIN_SERVICE + "ReadHistory", ADMIN),
+          Map.entry(ADMIN_SERVICE + "ReadAvailableChanges", ADMIN),
           Map.entry(ADMIN_SERVICE + "DigestBackup", ADMIN),
           Map.entry(ADMIN_SERVICE + "OpenBackup", ADMIN),
           Map.entry(ADMIN_SERVICE + "ReadBackupFile", ADMIN),

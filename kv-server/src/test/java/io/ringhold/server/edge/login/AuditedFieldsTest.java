@@ -32,6 +32,7 @@ class AuditedFieldsTest {
         .filteredOn(field -> field.getType() == FieldDescriptor.Type.BYTES)
         .map(AuditedFieldsTest::name)
         .containsOnly(
+            "AvailablePosition.next_key",
             "Grant.start",
             "Grant.end",
             "ReadHistoryRequest.Range.start",
