@@ -3,11 +3,10 @@ package io.ringhold.cli.backup;
 import io.ringhold.backup.KeyVersion;
 import io.ringhold.backup.Replay;
 import io.ringhold.backup.Repository;
-import io.ringhold.tooling.console.Failure;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
-import java.time.format.DateTimeParseException;
+import java.time.ZoneId;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -22,7 +21,9 @@ final class MomentOption {
       names = "--to",
       paramLabel = "MOMENT",
       description =
-          "A time such as 2026-12-17T07:00:00Z, KEY@VERSION for the time of that write, or a segment log/... that kv has named (default: the last moment).")
+          "A time such as "
+              + Times.FORMS
+              + "; KEY@VERSION for the time of that write; or a segment log/... that kv has named (default: the last moment).")
   private @Nullable String to;
 
   @Option(
@@ -38,27 +39,34 @@ final class MomentOption {
           "Needs room for two shards, and for the log since the backup (default: ${DEFAULT-VALUE}).")
   private Path scratch = Path.of(System.getProperty("java.io.tmpdir"));
 
+  /// Returns the moment for a command that prints it with its result, and changes nothing before.
   Replay.Moment of(Repository repository) throws IOException {
+    return of(repository, new Times(Instant.now(), ZoneId.systemDefault(), _ -> {}));
+  }
+
+  Replay.Moment of(Repository repository, Times times) throws IOException {
     return to != null && SEGMENT.matcher(to).matches()
         ? new Replay.Moment(backup, null, to)
-        : new Replay.Moment(backup, to == null ? null : time(to, repository));
+        : new Replay.Moment(backup, to == null ? null : time(to, repository, times));
+  }
+
+  boolean hasTo() {
+    return to != null;
+  }
+
+  @Nullable String backup() {
+    return backup;
   }
 
   Path scratch() {
     return scratch;
   }
 
-  private static Instant time(String moment, Repository repository) throws IOException {
+  private static Instant time(String moment, Repository repository, Times times)
+      throws IOException {
     Matcher write = WRITE.matcher(moment);
-    if (write.matches()) {
-      return new KeyVersion(write.group(1), Long.parseLong(write.group(2))).timeIn(repository);
-    }
-    try {
-      return Instant.ofEpochMilli(Instant.parse(moment).toEpochMilli());
-    } catch (DateTimeParseException | ArithmeticException _) {
-      throw Failure.usage(
-          "'%s' is neither a time such as 2026-12-17T07:00:00Z, nor a write such as user/1@42"
-              .formatted(moment));
-    }
+    return write.matches()
+        ? new KeyVersion(write.group(1), Long.parseLong(write.group(2))).timeIn(repository)
+        : times.instant(moment);
   }
 }

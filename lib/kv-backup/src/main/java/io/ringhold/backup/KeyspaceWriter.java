@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 final class KeyspaceWriter implements AutoCloseable {
   /// The batch limits for a STRONG keyspace. Only one batch may wait, because TTLs are relative, so
   /// time in the queue postpones the expiry of its keys.
-  private static final BulkWriter.Limits STRONG = new BulkWriter.Limits(4, 1, 1_000, 512 << 10);
+  static final BulkWriter.Limits STRONG = new BulkWriter.Limits(4, 1, 1_000, 512 << 10);
 
   private static final BulkWriter.Limits AVAILABLE = new BulkWriter.Limits(4, 1, 32, 512 << 10);
 
@@ -112,8 +112,8 @@ final class KeyspaceWriter implements AutoCloseable {
     applied.addAndGet(operations.size());
   }
 
-  private static void singly(List<List<Operation>> batch, Consumer<List<Operation>> apply)
-      throws InterruptedException {
+  /// Applies the items of a batch one by one, all at once.
+  static <T> void singly(List<T> batch, Consumer<T> apply) throws InterruptedException {
     try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
       for (var call : batch.stream().map(key -> threads.submit(() -> apply.accept(key))).toList()) {
         var _ = call.get();
@@ -128,14 +128,18 @@ final class KeyspaceWriter implements AutoCloseable {
       client.batch(keyspace.getName(), operations, Scope.PER_SHARD);
       return true;
     } catch (KvException e) {
-      if (!e.metadata().getOrDefault("part_reason", e.reason()).equals("CONDITION_FAILED")) {
+      if (!isFailedCondition(e)) {
         throw e;
       }
       return false;
     }
   }
 
-  private static RuntimeException unchecked(@Nullable Throwable e) {
+  static boolean isFailedCondition(KvException e) {
+    return e.metadata().getOrDefault("part_reason", e.reason()).equals("CONDITION_FAILED");
+  }
+
+  static RuntimeException unchecked(@Nullable Throwable e) {
     return e instanceof KvException failure ? failure : new IllegalStateException(e);
   }
 

@@ -1,13 +1,11 @@
 package io.ringhold.backup;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
-import static java.util.Objects.requireNonNullElse;
 
 import com.google.common.collect.Iterators;
 import com.google.common.collect.PeekingIterator;
 import io.ringhold.api.admin.v1.Available;
 import io.ringhold.api.admin.v1.Keyspace;
-import io.ringhold.api.admin.v1.KeyspaceSize;
 import io.ringhold.client.Entry;
 import io.ringhold.client.KvClient;
 import io.ringhold.client.KvException;
@@ -17,25 +15,17 @@ import io.ringhold.client.ScanRange;
 import io.ringhold.storage.StorageException;
 import java.io.IOException;
 import java.util.Arrays;
-import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Writes a [Replay] into a cluster of any size: with the [TableInstaller] where it can, otherwise
 /// as a client does. The keys get new versions. A [RestoreMarker] exists until it has finished.
 public final class Restore {
-  /// The most keyspaces that a cluster can have, not counting the `restoring-...` markers.
-  private static final int KEYSPACES_MAX = 1_000;
-
-  private static final int AVAILABLE_KEYSPACES_MAX = 16;
-
   private final Replay replay;
   private final Selection selection;
   private final KvClient client;
@@ -101,21 +91,57 @@ public final class Restore {
       Consumer<String> progress,
       Consumer<String> warnings)
       throws IOException, InterruptedException {
-    if (!replay.has(selection)) {
-      throw new IllegalArgumentException("the replay was made for another selection");
-    }
+    return run(replay, selection, client, progress, warnings, _ -> {});
+  }
+
+  /// @param preview is told what will change before the first write, if the selection replaces
+  ///   keys. Other restores change no key that exists, and do not read their data twice for it
+  public static long run(
+      Replay replay,
+      Selection selection,
+      KvClient client,
+      Consumer<String> progress,
+      Consumer<String> warnings,
+      Consumer<RestoreEffects> preview)
+      throws IOException, InterruptedException {
     try (var nodes = new AdminRpcClient(client.options())) {
-      KvClient sameCluster = client.inCluster(nodes.cluster().getClusterId());
-      return new Restore(
-              replay, selection, sameCluster, new TargetCatalog(nodes), progress, warnings)
-          .run();
+      return of(replay, selection, client, nodes, progress, warnings).run(preview);
     }
   }
 
-  private long run() throws IOException, InterruptedException {
-    List<Keyspace> keyspaces = selected();
-    RestoreMarker.requireBackup(replay.repository, replay.backupId()); // the checks read it again
-    prepare(keyspaces);
+  /// Makes the checks of [#run], and returns what it would change.
+  public static RestoreEffects dryRun(
+      Replay replay, Selection selection, KvClient client, Consumer<String> progress)
+      throws IOException, InterruptedException {
+    try (var nodes = new AdminRpcClient(client.options())) {
+      Restore restore = of(replay, selection, client, nodes, progress, _ -> {});
+      Map<String, Keyspace> existing = restore.catalog.keyspaces();
+      return restore.effects(restore.checked(existing), existing);
+    }
+  }
+
+  private static Restore of(
+      Replay replay,
+      Selection selection,
+      KvClient client,
+      AdminRpcClient nodes,
+      Consumer<String> progress,
+      Consumer<String> warnings)
+      throws IOException, InterruptedException {
+    if (!replay.has(selection)) {
+      throw new IllegalArgumentException("the replay was made for another selection");
+    }
+    KvClient sameCluster = client.inCluster(nodes.cluster().getClusterId());
+    return new Restore(
+        replay, selection, sameCluster, new TargetCatalog(nodes), progress, warnings);
+  }
+
+  private long run(Consumer<RestoreEffects> preview) throws IOException, InterruptedException {
+    Map<String, Keyspace> existing = catalog.keyspaces();
+    List<Keyspace> keyspaces = checked(existing);
+    if (selection.replaces()) {
+      preview.accept(effects(keyspaces, existing)); // which also verifies the backup
+    }
     String clusterId = catalog.nodes().cluster().getClusterId();
     boolean isProtected = marker.protect(replay.repository, clusterId, warnings);
     if (!isProtected && selection.replaces()) {
@@ -154,56 +180,24 @@ public final class Restore {
     }
   }
 
-  /// Only checks: throws if the target's keys, keyspace modes or limits forbid the restore.
-  private void prepare(List<Keyspace> keyspaces) throws IOException, InterruptedException {
-    Map<String, Keyspace> existing = catalog.keyspaces();
-    requirePlaces(keyspaces, existing.values());
-    if (selection.isWhole() && !selection.replaces() && !existing.containsKey(marker.keyspace())) {
-      // A cluster that is in use would get dropped keyspaces and users back.
-      for (String name : existing.keySet()) {
-        requireEmpty(name, "Restore into a new cluster, or choose one keyspace with --keyspace");
-      }
+  /// Returns the keyspaces to restore, or throws if the cluster's keys or keyspaces forbid that.
+  private List<Keyspace> checked(Map<String, Keyspace> existing) throws IOException {
+    var checks = new RestoreChecks(replay, selection, client);
+    List<Keyspace> keyspaces = checks.selected();
+    RestoreMarker.requireBackup(replay.repository, replay.backupId()); // a preview reads it again
+    RestoreChecks.requireFit(keyspaces, existing);
+    boolean isRepeated =
+        existing.containsKey(marker.keyspace())
+            || (selection.replaces() && existing.containsKey(otherMarker.keyspace()));
+    if (!isRepeated) {
+      checks.requireNoKeysInTheWay(keyspaces, existing);
     }
-    Map<Keyspace, Replay.Puts> limitChecks = new LinkedHashMap<>();
-    for (Keyspace keyspace : keyspaces) {
-      if (!(existing.get(keyspace.getName()) instanceof Keyspace target)) {
-        continue;
-      }
-      requireSameKind(keyspace, target);
-      if (selection.replaces()) {
-        if (!existing.containsKey(marker.keyspace())
-            && !existing.containsKey(otherMarker.keyspace())) {
-          requireNoUnloggedWrites(target);
-        }
-        limitChecks.put(keyspace, limitCheck(target));
-      } else if (!existing.containsKey(marker.keyspace())) {
-        requireEmpty(
-            target.getName(),
-            "Restore elsewhere with --keyspace OLD --into NEW, or add --replace to delete the existing keys first");
-      }
-    }
-    requireWithinLimits(limitChecks);
+    return keyspaces;
   }
 
-  private static void requirePlaces(List<Keyspace> restored, Collection<Keyspace> existing) {
-    List<Keyspace> all =
-        Stream.concat(restored.stream(), existing.stream())
-            .filter(keyspace -> !RestoreMarker.is(keyspace))
-            .toList();
-    requireAtMost(KEYSPACES_MAX, "keyspaces", all.stream());
-    requireAtMost(
-        AVAILABLE_KEYSPACES_MAX,
-        "AVAILABLE keyspaces",
-        all.stream().filter(Keyspace::hasAvailable));
-  }
-
-  private static void requireAtMost(int limit, String what, Stream<Keyspace> keyspaces) {
-    long needed = keyspaces.map(Keyspace::getName).distinct().count();
-    if (needed > limit) {
-      throw new BackupException(
-          "the cluster would have %d %s, and %d are possible, so nothing was changed. Drop keyspaces that you do not need. If one was dropped just before the moment of --to, choose a later moment"
-              .formatted(needed, what, limit));
-    }
+  private RestoreEffects effects(List<Keyspace> keyspaces, Map<String, Keyspace> existing)
+      throws IOException, InterruptedException {
+    return new RestorePreview(replay, selection, client, progress).of(keyspaces, existing);
   }
 
   private void write(List<Keyspace> keyspaces) throws IOException, InterruptedException {
@@ -254,102 +248,8 @@ public final class Restore {
     written += installer.installedKeys();
   }
 
-  private static void requireSameKind(Keyspace saved, Keyspace target) {
-    if (!kind(saved).equals(kind(target))) {
-      throw new BackupException(
-          "keyspace %s is %s, but the saved one was %s, so nothing was changed. Choose a new name with --keyspace OLD --into NEW"
-              .formatted(target.getName(), kind(target), kind(saved)));
-    }
-  }
-
-  private static String kind(Keyspace keyspace) {
-    return keyspace.hasAvailable()
-        ? "AVAILABLE with the policy " + keyspace.getAvailable().getPolicy()
-        : "STRONG";
-  }
-
-  /// Returns the keyspaces to restore, with their ids in the backup and their names in the target.
-  private List<Keyspace> selected() {
-    if (selection.keyspace() == null) {
-      return replay.keyspaces.values().stream()
-          .filter(keyspace -> !RestoreMarker.is(keyspace))
-          .filter(keyspace -> !keyspace.hasAvailable() || replay.available.has(keyspace))
-          .toList();
-    }
-    Keyspace one = replay.keyspaces.get(selection.keyspace());
-    if (one == null) {
-      throw new BackupException(
-          "at %s there was no keyspace '%s', only %s"
-              .formatted(replay.at(), selection.keyspace(), replay.keyspaces.keySet()));
-    }
-    if (one.hasAvailable() && !replay.available.has(one)) {
-      throw new BackupException(
-          "backup %s lacks the AVAILABLE keyspace %s, so nothing was changed. Choose another one with --backup"
-              .formatted(replay.backupId(), one.getName()));
-    }
-    return List.of(
-        one.toBuilder().setName(requireNonNullElse(selection.into(), one.getName())).build());
-  }
-
   private Scan current(String keyspace) {
     return client.scan(keyspace, ScanRange.prefix(selection.prefix().getBytes(UTF_8)));
-  }
-
-  private void requireEmpty(String keyspace, String advice) {
-    try (Scan scan = current(keyspace)) {
-      if (scan.hasNext()) {
-        throw new BackupException(
-            "keyspace %s already has keys, so nothing was changed. %s".formatted(keyspace, advice));
-      }
-    }
-  }
-
-  /// Refuses to replace an AVAILABLE keyspace that has keys if the restore point is after the
-  /// backup. The keyspace has no log, so the writes between the two would be lost.
-  private void requireNoUnloggedWrites(Keyspace target) {
-    if (target.hasAvailable() && replay.at().isAfter(replay.backupAt())) {
-      requireEmpty(
-          target.getName(),
-          "It is AVAILABLE and has no log, so --replace would take it back to %s instead of %s, and destroy the writes in between. Restore the STRONG keyspaces one by one with --keyspace. To go back to the backup anyway, use --backup %s without --to"
-              .formatted(replay.backupAt(), replay.at(), replay.backupId()));
-    }
-  }
-
-  /// Passes each keyspace's saved keys to its limit check, which throws before anything is deleted.
-  private void requireWithinLimits(Map<Keyspace, Replay.Puts> limitChecks)
-      throws IOException, InterruptedException {
-    Map<Keyspace, Replay.Puts> strong = new LinkedHashMap<>();
-    for (var check : limitChecks.entrySet()) {
-      if (check.getKey().hasAvailable()) {
-        replay.available.forEach(check.getKey(), selection.prefix(), check.getValue());
-      } else {
-        strong.put(check.getKey(), check.getValue());
-      }
-    }
-    if (!strong.isEmpty()) {
-      replay.rebuilder.forEach(wave -> {
-        for (var check : strong.entrySet()) {
-          replay.forEach(wave, check.getKey(), selection.prefix(), check.getValue());
-        }
-      });
-    }
-  }
-
-  private static Replay.Puts limitCheck(Keyspace target) {
-    var size = new LongSummaryStatistics();
-    KeyspaceSize quota = target.getQuota();
-    return put -> {
-      size.accept(put.key().length + put.value().length);
-      if (target.getFull()
-          || put.key().length > target.getKeyBytesMax()
-          || put.value().length > target.getValueBytesMax()
-          || size.getCount() == quota.getKeys()
-          || (quota.getBytes() > 0 && size.getSum() >= quota.getBytes())) {
-        throw new BackupException(
-            "the data does not fit the limits or the quota of keyspace %s, so nothing was changed. Raise them first"
-                .formatted(target.getName()));
-      }
-    };
   }
 
   private KeyspaceWriter writer(Keyspace target, String done) {

@@ -7,6 +7,7 @@ import com.google.protobuf.ByteString;
 import com.google.rpc.ErrorInfo;
 import io.grpc.Server;
 import io.grpc.Status;
+import io.grpc.StatusException;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.grpc.protobuf.StatusProto;
 import io.grpc.stub.StreamObserver;
@@ -42,6 +43,7 @@ import io.ringhold.api.v1.BatchResponse;
 import io.ringhold.api.v1.Change;
 import io.ringhold.api.v1.ClusterMapRequest;
 import io.ringhold.api.v1.ClusterMapResponse;
+import io.ringhold.api.v1.Condition;
 import io.ringhold.api.v1.GetSiblingsRequest;
 import io.ringhold.api.v1.KvGrpc;
 import io.ringhold.api.v1.ScanPage;
@@ -107,6 +109,15 @@ final class FakeCluster implements AutoCloseable {
   /// What the log shipper has reported last.
   volatile long archivedAtMs;
 
+  /// For negative controls: batches are applied whatever their conditions.
+  volatile boolean ignoresConditions;
+
+  /// For negative controls: the history leaves out the changes after this version.
+  volatile long hidesChangesAfter = Long.MAX_VALUE;
+
+  /// Runs before each batch. If it throws [IllegalStateException], the batch is refused.
+  volatile Runnable beforeBatch = () -> {};
+
   private final AtomicLong nowMs;
   private final ScratchEngine disk;
   private final Shard shard;
@@ -116,6 +127,9 @@ final class FakeCluster implements AutoCloseable {
 
   /// The values of a key after its first, by keyspace and key.
   private final Map<List<String>, List<String>> siblings = new HashMap<>();
+
+  /// The last change of each key of a STRONG keyspace, by the keyspace's id and the key.
+  private final Map<List<?>, Change> lastChanges = new HashMap<>();
 
   private final List<Change> history = new ArrayList<>();
   private long forgottenVersion;
@@ -175,6 +189,22 @@ final class FakeCluster implements AutoCloseable {
     return new TreeMap<>(requireNonNull(contents.get(keyspace)));
   }
 
+  /// Returns the put that has made the value of a key in a STRONG keyspace, unless that has
+  /// expired.
+  synchronized @Nullable Change living(String keyspace, String key) {
+    Change last = lastChanges.get(List.of(keyspace(keyspace).getId(), key));
+    return last != null && KeyState.expiresAtMs(last) > nowMs.get() ? last : null;
+  }
+
+  /// Writes keys of the default keyspace at one time, as a transaction does.
+  synchronized void transact(Map<String, String> puts) {
+    String transaction = UUID.randomUUID().toString();
+    long atMs = tick();
+    new TreeMap<>(puts)
+        .forEach((key, value) ->
+            writeAt(atMs, "default", key, value, Change.newBuilder().setTransaction(transaction)));
+  }
+
   synchronized List<String> values(String keyspace, String key) {
     return Stream.concat(
             Stream.ofNullable(requireNonNull(contents.get(keyspace)).get(key)),
@@ -207,7 +237,12 @@ final class FakeCluster implements AutoCloseable {
   /// @param change may have an expiry time or a lease
   synchronized void write(
       String keyspace, String key, @Nullable String value, Change.Builder change) {
-    change.setWrittenAtMs(tick());
+    writeAt(tick(), keyspace, key, value, change);
+  }
+
+  private void writeAt(
+      long atMs, String keyspace, String key, @Nullable String value, Change.Builder change) {
+    change.setWrittenAtMs(atMs);
     requireNonNull(contents.get(keyspace)).compute(key, (_, _) -> value);
     siblings.remove(List.of(keyspace, key));
     Keyspace target = requireNonNull(keyspaces.get(keyspace));
@@ -227,6 +262,57 @@ final class FakeCluster implements AutoCloseable {
     }
     history.add(
         change.setKey(ByteString.copyFrom(stored.array())).setVersion(shard.write(batch)).build());
+    lastChanges.put(List.of(target.getId(), key), history.getLast());
+  }
+
+  private synchronized BatchResponse apply(BatchRequest request) throws StatusException {
+    String keyspace = request.getKeyspace();
+    for (BatchOperation operation : request.getOperationsList()) {
+      BatchOperation.Put put = operation.getPut();
+      if (put.getValue().size() > keyspace(keyspace).getValueBytesMax()
+          || put.getTtlMs() > TTL_MAX.toMillis()) {
+        throw Status.INVALID_ARGUMENT.withDescription("above a limit").asException();
+      }
+      Condition condition =
+          operation.hasPut() ? put.getCondition() : operation.getDelete().getCondition();
+      if (!ignoresConditions && !holds(condition, living(keyspace, key(operation)))) {
+        throw refusal(Status.Code.FAILED_PRECONDITION, "CONDITION_FAILED");
+      }
+    }
+    var response = BatchResponse.newBuilder();
+    for (BatchOperation operation : request.getOperationsList()) {
+      BatchOperation.Put put = operation.getPut();
+      write(
+          keyspace,
+          key(operation),
+          operation.hasPut() ? put.getValue().toStringUtf8() : null,
+          Change.newBuilder()
+              .setExpiresAtMs(put.getTtlMs() == 0 ? 0 : nowMs.get() + put.getTtlMs()));
+      response.addVersions(version());
+    }
+    return response.build();
+  }
+
+  private static String key(BatchOperation operation) {
+    return (operation.hasPut() ? operation.getPut().getKey() : operation.getDelete().getKey())
+        .toStringUtf8();
+  }
+
+  private static boolean holds(Condition condition, @Nullable Change value) {
+    return switch (condition.getKindCase()) {
+      case IF_ABSENT -> value == null;
+      case IF_VERSION -> value != null && value.getVersion() == condition.getIfVersion();
+      case KIND_NOT_SET -> true;
+    };
+  }
+
+  private static StatusException refusal(Status.Code code, String reason) {
+    var info = ErrorInfo.newBuilder().setDomain("ringhold.io").setReason(reason);
+    return StatusProto.toStatusException(
+        com.google.rpc.Status.newBuilder()
+            .setCode(code.value())
+            .addDetails(Any.pack(info.build()))
+            .build());
   }
 
   private long tick() {
@@ -260,6 +346,7 @@ final class FakeCluster implements AutoCloseable {
         .addAllChanges(
             next.stream()
                 .limit(1)
+                .filter(one -> one.getVersion() <= hidesChangesAfter)
                 .filter(one ->
                     ChangeLogCoverage.arc(request.getArc())
                         .contains(ChangeLogCoverage.hash(one.getKey().toByteArray())))
@@ -440,20 +527,14 @@ final class FakeCluster implements AutoCloseable {
 
     @Override
     public void batch(BatchRequest request, StreamObserver<BatchResponse> caller) {
-      for (BatchOperation operation : request.getOperationsList()) {
-        BatchOperation.Put put = operation.getPut();
-        if (put.getValue().size() > keyspace(request.getKeyspace()).getValueBytesMax()
-            || put.getTtlMs() > TTL_MAX.toMillis()) {
-          caller.onError(Status.INVALID_ARGUMENT.withDescription("above a limit").asException());
-          return;
-        }
-        if (operation.hasPut()) {
-          write(request.getKeyspace(), put.getKey().toStringUtf8(), put.getValue().toStringUtf8());
-        } else {
-          write(request.getKeyspace(), operation.getDelete().getKey().toStringUtf8(), null);
-        }
+      try {
+        beforeBatch.run();
+        answer(caller, apply(request));
+      } catch (StatusException e) {
+        caller.onError(e);
+      } catch (IllegalStateException e) {
+        caller.onError(Status.INVALID_ARGUMENT.withDescription(e.getMessage()).asException());
       }
-      answer(caller, BatchResponse.getDefaultInstance());
     }
 
     @Override
@@ -470,13 +551,7 @@ final class FakeCluster implements AutoCloseable {
       } else if (values(keyspace, key).size() < SIBLINGS_MAX) {
         addSibling(keyspace, key, request.getPut().toStringUtf8());
       } else {
-        var info = ErrorInfo.newBuilder().setDomain("ringhold.io").setReason("LIMIT_EXCEEDED");
-        caller.onError(
-            StatusProto.toStatusException(
-                com.google.rpc.Status.newBuilder()
-                    .setCode(Status.Code.INVALID_ARGUMENT.value())
-                    .addDetails(Any.pack(info.build()))
-                    .build()));
+        caller.onError(refusal(Status.Code.INVALID_ARGUMENT, "LIMIT_EXCEEDED"));
         return;
       }
       answer(caller, Siblings.getDefaultInstance());

@@ -1,14 +1,19 @@
 package io.ringhold.backup;
 
+import static java.util.stream.Collectors.toMap;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ringhold.api.admin.v1.KeyspaceSize;
 import io.ringhold.api.v1.Change;
+import io.ringhold.backup.RestoreEffects.Effect;
+import io.ringhold.client.KvClient;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -88,6 +93,80 @@ class RestoreTest extends WithFakeCluster {
     List.of("a", "a2", "b").forEach(key -> put(key, "new"));
     restore(of(backup), new Restore.Selection("default", null, "a", true), cluster);
     assertThat(cluster.content("default")).isEqualTo(Map.of("a", "saved", "b", "new"));
+  }
+
+  @Test
+  void theRefusalOfAPrefixNamesItAndTheWaysThatKeepLaterWrites() {
+    assertThatThrownBy(
+            () -> restore(of(backup), new Restore.Selection("default", null, "a", false), cluster))
+        .hasMessageContainingAll(
+            "keys that begin with 'a'", "the keys with this prefix", "--missing-only", "--undo");
+  }
+
+  private RestoreEffects dryRun(Restore.Selection selection) throws Exception {
+    try (var replay = replay(of(backup));
+        var client = KvClient.connect(cluster.options())) {
+      return Restore.dryRun(replay, selection, client, _ -> {});
+    }
+  }
+
+  private static Map<Effect, List<String>> shown(RestoreEffects effects) {
+    return Stream.of(Effect.values())
+        .filter(effect -> effects.count(effect) > 0)
+        .collect(
+            toMap(
+                effect -> effect,
+                effect ->
+                    effects.first(effect).stream()
+                        .map(one -> one.keyspace() + " " + one.key())
+                        .toList()));
+  }
+
+  @Test
+  void aDryRunShowsWhatWouldChangeAndChangesNothing() throws Exception {
+    put("a", "new");
+    cluster.write("default", "b", null);
+    put("c", "new");
+    cluster.write("carts", "bob", "new");
+    long version = cluster.version();
+
+    assertThat(shown(dryRun(REPLACE)))
+        .isEqualTo(
+            Map.of(
+                Effect.CREATE, List.of("default b"),
+                Effect.OVERWRITE, List.of("default a"),
+                Effect.DELETE, List.of("carts bob", "default c"),
+                Effect.UNCHANGED, List.of("carts ada")));
+    assertThat(shown(dryRun(new Restore.Selection("default", "copy", "", false))))
+        .isEqualTo(Map.of(Effect.CREATE, List.of("copy a", "copy b")));
+    assertThat(shown(dryRun(new Restore.Selection("carts", "copy", "", false))))
+        .isEqualTo(Map.of(Effect.CREATE, List.of("copy ada")));
+    assertThatThrownBy(() -> dryRun(Restore.Selection.ALL))
+        .hasMessageContaining("already has keys");
+
+    assertThat(cluster.version()).isEqualTo(version);
+    assertThat(cluster.keyspaces()).containsExactly("carts", "default");
+    assertThat(bucket.list("restoring/")).isEmpty();
+  }
+
+  @Test
+  void replaceShowsWhatItWillDeleteBeforeItsFirstWrite() throws Exception {
+    put("c", "new");
+    long version = cluster.version();
+    List<Long> seen = new ArrayList<>();
+    try (var replay = replay(of(backup));
+        var client = KvClient.connect(cluster.options())) {
+      var _ =
+          Restore.run(
+              replay,
+              REPLACE,
+              client,
+              _ -> {},
+              warnings::add,
+              effects -> seen.addAll(List.of(effects.count(Effect.DELETE), cluster.version())));
+    }
+    assertThat(seen).containsExactly(1L, version);
+    assertThat(cluster.content("default")).containsOnlyKeys("a", "b");
   }
 
   @Test
