@@ -4,6 +4,7 @@ import io.ringhold.backup.Replay;
 import io.ringhold.backup.Repository;
 import io.ringhold.tooling.console.Console;
 import io.ringhold.tooling.console.ExitCode;
+import io.ringhold.tooling.console.Units;
 import io.ringhold.tooling.json.Json;
 import java.time.Instant;
 import java.util.List;
@@ -26,7 +27,8 @@ public final class BackupCommand {
         .addSubcommand(new BackupListCommand(console))
         .addSubcommand(new BackupVerifyCommand(console))
         .addSubcommand(new BackupRestoreCommand(console))
-        .addSubcommand(new BackupDeleteCommand(console));
+        .addSubcommand(new BackupDeleteCommand(console))
+        .addSubcommand(new BackupKeyCommand(console));
   }
 
   static Json.Struct json(Repository.Summary backup) {
@@ -40,11 +42,21 @@ public final class BackupCommand {
         .with("unfinished_restores", Json.texts(backup.unfinishedRestores()));
   }
 
+  static String text(Repository.Summary backup) {
+    return "backup %s has the data of %s: %s, %s uploaded"
+        .formatted(
+            backup.id(),
+            backup.takenAt(),
+            Units.bytes(backup.bytes()),
+            Units.bytes(backup.uploadedBytes()));
+  }
+
   static Json.Struct json(Replay replay) {
     return Json.object()
         .with("backup", replay.backupId())
         .with("at", replay.at().toString())
         .with("left_out", Json.texts(replay.leftOut()))
+        .with("lacks", Json.texts(replay.lacks()))
         .with("unfinished_restores", Json.texts(replay.unfinishedRestores()));
   }
 
@@ -54,24 +66,16 @@ public final class BackupCommand {
 
   /// Says what the replayed data lacks, and returns the exit code for that.
   static int warnOfLacks(Console console, Replay replay) {
-    return Math.max(warnOfMoment(console, replay), warnOfLeftOut(console, replay));
-  }
-
-  /// Warns if the replayed data may lack writes or keys. Returns [BackupExitCodes#incomplete] if
-  /// the source cluster was itself being restored at the replayed time, and otherwise 0.
-  static int warnOfMoment(Console console, Replay replay) {
-    if (replay.lacksMisdatedWrites()) {
-      console.say(
-          "kv: the time of a shard was ahead, so writes from before %s may have a later time, and are left out. To get all writes, leave out --to"
-              .formatted(replay.at()));
-    }
+    replay.lacks().forEach(warnings(console));
     // The user has accepted this risk by naming a segment, so it is no failure.
     if (replay.maySplitTransactions()) {
       console.say(
           "kv: a transaction or batch that was being committed at %s may have only some of its writes in this data. Check the keys that your applications wrote last"
               .formatted(replay.at()));
     }
-    return warnOfUnfinishedRestores(console, replay.at(), replay.unfinishedRestores());
+    return Math.max(
+        warnOfUnfinishedRestores(console, replay.at(), replay.unfinishedRestores()),
+        replay.lacks().isEmpty() ? ExitCode.OK : BackupExitCodes.of(console).incomplete());
   }
 
   /// Warns and returns [BackupExitCodes#incomplete] if there are `markers`, or else returns 0. They
@@ -84,16 +88,5 @@ public final class BackupCommand {
         "kv: at %s a restore into the cluster was unfinished, so the data of that moment may lack keys. The backup that has them is named in: %s. If that restore was given up, drop this keyspace"
             .formatted(at, String.join(", ", markers)));
     return BackupExitCodes.of(console).incomplete();
-  }
-
-  /// Warns of the AVAILABLE keyspaces that the backup lacks. Returns [BackupExitCodes#incomplete]
-  /// if one of them already existed when the backup was taken, and otherwise 0.
-  static int warnOfLeftOut(Console console, Replay replay) {
-    if (!replay.leftOut().isEmpty()) {
-      console.say(
-          "kv: backup %s lacks these AVAILABLE keyspaces: %s. If an older backup has one, restore it with --backup OLDER --keyspace NAME"
-              .formatted(replay.backupId(), String.join(", ", replay.leftOut())));
-    }
-    return replay.isIncomplete() ? BackupExitCodes.of(console).incomplete() : ExitCode.OK;
   }
 }

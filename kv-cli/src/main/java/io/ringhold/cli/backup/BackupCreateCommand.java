@@ -4,15 +4,14 @@ import static java.util.Objects.requireNonNullElse;
 
 import io.ringhold.backup.Backup;
 import io.ringhold.backup.BackupRate;
+import io.ringhold.backup.Inventory;
 import io.ringhold.backup.Repository;
 import io.ringhold.backup.Retention;
 import io.ringhold.cli.display.Interruption;
 import io.ringhold.cli.options.ClientCommand;
-import io.ringhold.cli.options.Sizes;
 import io.ringhold.tooling.console.Console;
 import io.ringhold.tooling.console.ExitCode;
 import io.ringhold.tooling.console.Failure;
-import io.ringhold.tooling.console.Units;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -29,16 +28,10 @@ import picocli.CommandLine.Option;
     header = "Backs up the whole cluster. Copies only the tables that the repository lacks.")
 final class BackupCreateCommand extends ClientCommand {
   @Option(
-      names = "--rate",
-      paramLabel = "SIZE",
-      description =
-          "Bytes per second; 0 means no limit. By default it slows down when the nodes are busy.")
-  private @Nullable String rate;
-
-  @Option(
       names = "--keep",
       paramLabel = "N",
-      description = "Afterwards delete all but the newest N backups, and the log before them.")
+      description =
+          "Afterwards delete all but the newest N backups and the last verified one, and the log before the N.")
   private @Nullable Integer keep;
 
   @Option(
@@ -48,6 +41,7 @@ final class BackupCreateCommand extends ClientCommand {
           "Afterwards delete what is not needed to restore the last TIME, such as 30d. With --keep, both are kept.")
   private @Nullable Duration keepFor;
 
+  @Mixin private final RateOption rate = new RateOption();
   @Mixin private final RepositoryOption location = new RepositoryOption();
 
   BackupCreateCommand(Console console) {
@@ -63,8 +57,7 @@ final class BackupCreateCommand extends ClientCommand {
       throw Failure.usage(
           "--keep-for must be 1h or more; 30 means seconds, 30m minutes and 30d days");
     }
-    BackupRate rateLimit =
-        rate == null ? new BackupRate.Adaptive() : new BackupRate.Fixed(Sizes.bytes(rate));
+    BackupRate rateLimit = rate.of(console);
     try (var repository = location.open(console);
         var client = connection.open();
         var steps = new StepPrinter(console);
@@ -72,14 +65,7 @@ final class BackupCreateCommand extends ClientCommand {
             Interruption.then(
                 () -> console.say("kv: interrupted; run the command again to continue"))) {
       var backup = Backup.create(client.options(), repository, rateLimit, steps);
-      printResult(
-          BackupCommand.json(backup),
-          "backup %s has the data of %s: %s, %s uploaded"
-              .formatted(
-                  backup.id(),
-                  backup.takenAt(),
-                  Units.bytes(backup.bytes()),
-                  Units.bytes(backup.uploadedBytes())));
+      printResult(BackupCommand.json(backup), BackupCommand.text(backup));
       // The backup has all that the cluster has, so this is no failure.
       var _ =
           BackupCommand.warnOfUnfinishedRestores(
@@ -98,6 +84,7 @@ final class BackupCreateCommand extends ClientCommand {
                 repository,
                 requireNonNullElse(keep, 1),
                 requireNonNullElse(keepFor, Duration.ZERO),
+                steps,
                 BackupCommand.warnings(console)));
       }
       // This is a variable, because an older kv would refuse an option that it does not know.
@@ -108,13 +95,13 @@ final class BackupCreateCommand extends ClientCommand {
     return ExitCode.OK;
   }
 
-  /// Writes the times of the oldest and the newest complete backup to `file`, as `OLDEST/NEWEST`.
+  /// Writes the times of the oldest and the newest sound backup to `file`, as `OLDEST/NEWEST`.
   private void writePeriod(Repository repository, Path file) {
     try {
       List<Instant> times =
-          repository.list().stream()
-              .filter(backup -> backup.leftOut().isEmpty())
-              .map(Repository.Summary::takenAt)
+          Inventory.of(repository).backups().stream()
+              .filter(Inventory.Entry::isSound)
+              .map(entry -> entry.backup().takenAt())
               .toList();
       Files.writeString(file, times.isEmpty() ? "" : times.getFirst() + "/" + times.getLast());
     } catch (IOException e) {

@@ -1,5 +1,6 @@
 package io.ringhold.cli.backup;
 
+import io.ringhold.backup.Inventory;
 import io.ringhold.backup.Repository;
 import io.ringhold.cli.display.Table;
 import io.ringhold.tooling.console.Console;
@@ -10,13 +11,16 @@ import io.ringhold.tooling.json.Json;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-@Command(name = "list", header = "Lists the complete backups, and says where the log ends.")
+@Command(
+    name = "list",
+    header = "Lists the backups and what is known against them, and says where the log ends.")
 final class BackupListCommand implements Callable<Integer> {
   private final Console console;
 
@@ -30,33 +34,17 @@ final class BackupListCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException {
     try (var repository = location.open(console)) {
-      List<Repository.Summary> backups = repository.list();
+      List<Inventory.Entry> backups = Inventory.of(repository).backups();
       Optional<Instant> logEnd = repository.logEnd();
       if (output.json()) {
-        backups.forEach(backup -> console.line(BackupCommand.json(backup)));
+        backups.forEach(entry ->
+            console.line(
+                BackupCommand.json(entry.backup())
+                    .with("verified", entry.wasVerified())
+                    .with("unusable_objects", Json.texts(entry.unusable()))));
         logEnd.ifPresent(end -> console.line(Json.object().with("log_until", end.toString())));
       } else {
-        var table = new Table("BACKUP", "TAKEN AT", "SHARDS", "SIZE", "UPLOADED");
-        backups.forEach(backup ->
-            table.line(
-                backup.id(),
-                backup.takenAt(),
-                backup.shards(),
-                Units.bytes(backup.bytes()),
-                Units.bytes(backup.uploadedBytes())));
-        table.printTo(console);
-        backups.stream()
-            .filter(backup -> !backup.leftOut().isEmpty())
-            .forEach(backup ->
-                console.line(
-                    "Backup %s lacks the AVAILABLE keyspaces %s."
-                        .formatted(backup.id(), String.join(", ", backup.leftOut()))));
-        backups.stream()
-            .filter(backup -> !backup.unfinishedRestores().isEmpty())
-            .forEach(backup ->
-                console.line(
-                    "Backup %s was taken during an unfinished restore, and may lack keys."
-                        .formatted(backup.id())));
+        print(backups);
         console.line(
             logEnd
                 .map(end ->
@@ -67,6 +55,45 @@ final class BackupListCommand implements Callable<Integer> {
       }
     }
     return ExitCode.OK;
+  }
+
+  private void print(List<Inventory.Entry> backups) {
+    var table = new Table("BACKUP", "TAKEN AT", "SHARDS", "SIZE", "UPLOADED", "STATE");
+    List<String> notes = new ArrayList<>();
+    for (Inventory.Entry entry : backups) {
+      Repository.Summary backup = entry.backup();
+      table.line(
+          backup.id(),
+          backup.takenAt(),
+          backup.shards(),
+          Units.bytes(backup.bytes()),
+          Units.bytes(backup.uploadedBytes()),
+          state(entry));
+      if (!entry.unusable().isEmpty()) {
+        notes.add(
+            "Backup %s needs damaged or missing objects: %s."
+                .formatted(backup.id(), String.join(", ", entry.unusable())));
+      }
+      if (!backup.leftOut().isEmpty()) {
+        notes.add(
+            "Backup %s lacks the AVAILABLE keyspaces %s."
+                .formatted(backup.id(), String.join(", ", backup.leftOut())));
+      }
+      if (!backup.unfinishedRestores().isEmpty()) {
+        notes.add(
+            "Backup %s was taken during an unfinished restore, and may lack keys."
+                .formatted(backup.id()));
+      }
+    }
+    table.printTo(console);
+    notes.forEach(console::line);
+  }
+
+  private static String state(Inventory.Entry entry) {
+    if (!entry.isSound()) {
+      return entry.unusable().isEmpty() ? "incomplete" : "damaged";
+    }
+    return entry.wasVerified() ? "verified" : "not verified";
   }
 
   private static String age(Duration age) {

@@ -2,6 +2,7 @@ package io.ringhold.cli.backup;
 
 import io.ringhold.backup.Replay;
 import io.ringhold.tooling.console.Console;
+import io.ringhold.tooling.console.ExitCode;
 import io.ringhold.tooling.console.JsonOption;
 import java.io.IOException;
 import java.util.concurrent.Callable;
@@ -27,13 +28,17 @@ final class BackupVerifyCommand implements Callable<Integer> {
   public Integer call() throws IOException {
     try (var repository = location.open(console);
         var steps = new StepPrinter(console);
-        var replay = Replay.of(repository, moment.of(repository), moment.scratch(), steps)) {
+        var replay = Replay.verified(repository, moment.of(repository), moment.scratch(), steps)) {
+      int exitCode = BackupCommand.warnOfLacks(console, replay);
       console.line(
           output.json()
               ? BackupCommand.json(replay).toString()
-              : "OK: the data of %s can be restored from backup %s"
-                  .formatted(replay.at(), replay.backupId()));
-      return BackupCommand.warnOfLacks(console, replay);
+              : "%s: the data of %s can be restored from backup %s"
+                  .formatted(
+                      exitCode == ExitCode.OK ? "OK" : "INCOMPLETE",
+                      replay.at(),
+                      replay.backupId()));
+      return exitCode;
     }
   }
 }

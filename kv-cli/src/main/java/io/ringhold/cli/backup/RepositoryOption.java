@@ -8,6 +8,7 @@ import io.ringhold.tooling.console.Utf8;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.InstantSource;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -36,6 +37,10 @@ final class RepositoryOption {
       throw Failure.usage(
           "backups are encrypted: set RINGHOLD_BACKUP_KEY, or give a text file with --key-file. For a new repository, make a key with: (umask 077; openssl rand -base64 32 >backup.key)");
     }
-    return new Repository(Bucket.at(location, console.environment()), key);
+    return new Repository(
+        Bucket.at(location, console.environment()),
+        key,
+        InstantSource.system(),
+        BackupCommand.warnings(console));
   }
 }

@@ -11,20 +11,15 @@ import io.ringhold.api.backup.v1.Segment;
 import io.ringhold.client.KvClientOptions;
 import java.io.IOException;
 import java.time.Duration;
-import java.time.ZoneOffset;
-import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
-import java.util.HexFormat;
 import java.util.List;
-import java.util.Locale;
-import java.util.concurrent.ThreadLocalRandom;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
 /// Makes one backup. Its manifest is written last, so an unfinished backup is never listed. The
 /// next attempt reuses the tables that it has uploaded.
 public final class Backup implements AvailableCopy.Target {
-  private static final DateTimeFormatter ID =
-      DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss-", Locale.ROOT).withZone(ZoneOffset.UTC);
   private static final int ATTEMPTS = 3;
   private static final Duration PAUSE_MAX = Duration.ofMillis(500);
 
@@ -41,17 +36,21 @@ public final class Backup implements AvailableCopy.Target {
   private final Repository repository;
   private final BackupRate rate;
   private final Consumer<String> progress;
+  private final UnfinishedBackup unfinished;
   private final Manifest.Builder manifest = Manifest.newBuilder();
+  private final Map<String, Integer> partBytes = new ConcurrentHashMap<>();
 
   private Backup(
-      AdminRpcClient nodes, Repository repository, BackupRate rate, Consumer<String> progress) {
+      AdminRpcClient nodes,
+      Repository repository,
+      UnfinishedBackup unfinished,
+      BackupRate rate,
+      Consumer<String> progress) {
     this.nodes = nodes;
     this.repository = repository;
+    this.unfinished = unfinished;
     this.rate = rate;
     this.progress = progress;
-    manifest.setId(
-        ID.format(repository.clock.instant())
-            + HexFormat.of().toHexDigits((short) ThreadLocalRandom.current().nextInt()));
   }
 
   /// Makes a backup with every write acknowledged before this call. For an AVAILABLE keyspace this
@@ -59,11 +58,21 @@ public final class Backup implements AvailableCopy.Target {
   public static Repository.Summary create(
       KvClientOptions cluster, Repository repository, BackupRate rate, Consumer<String> progress)
       throws IOException, InterruptedException {
+    return finish(new UnfinishedBackup(repository), cluster, repository, rate, progress);
+  }
+
+  static Repository.Summary finish(
+      UnfinishedBackup unfinished,
+      KvClientOptions cluster,
+      Repository repository,
+      BackupRate rate,
+      Consumer<String> progress)
+      throws IOException, InterruptedException {
     for (int attempt = 1; ; attempt++) {
       Context.CancellableContext calls = Context.current().withCancellation();
       Context before = calls.attach();
       try (var nodes = new AdminRpcClient(cluster)) {
-        return new Backup(nodes, repository, rate, progress).run(attempt == ATTEMPTS);
+        return new Backup(nodes, repository, unfinished, rate, progress).run(attempt == ATTEMPTS);
       } catch (IOException e) {
         if (attempt == ATTEMPTS) {
           throw new IOException(
@@ -81,13 +90,45 @@ public final class Backup implements AvailableCopy.Target {
   private Repository.Summary run(boolean isLastAttempt) throws IOException, InterruptedException {
     ClusterResponse first = nodes.cluster();
     repository.claimFor(first.getClusterId());
-    markAsRunning(repository.clock.millis());
+    repository.repairKeys();
+    manifest.setId(unfinished.nextId()).setClusterId(first.getClusterId());
+    try (var _ = unfinished.begin()) {
+      return copy(first, isLastAttempt);
+    }
+  }
+
+  private Repository.Summary copy(ClusterResponse first, boolean isLastAttempt)
+      throws IOException, InterruptedException {
+    unfinished.protect(manifest.clone().setTakenAtMs(repository.clock.millis()).build());
     // Before the checkpoints, so that nothing in the backup is newer than its moment.
-    new AvailableCopy(nodes, manifest, this, progress).scan(first);
-    Manifest previous = repository.previous();
+    var available = new AvailableCopy(nodes, manifest, this, progress);
+    available.scan(first);
+    var reuse = new TableReuse(repository);
+    List<HeldCheckpoint> shards = fixMoment(first, reuse, isLastAttempt);
+    reuse.chooseNames(manifest);
+    unfinished.protect(manifest.build());
+    reuse.requireHolders();
+    new CheckpointUploader(repository, reuse, throttle(nodes.cluster()), progress)
+        .run(
+            nodes,
+            shards,
+            manifest,
+            shard -> unfinished.failedSources.add(Map.entry(shard.shard(), shard.node())));
+    Manifest whole = manifest.addAllStamps(reuse.stamps(manifest.build(), partBytes)).build();
+    repository.claimFor(first.getClusterId());
+    unfinished.commit(whole);
+    return Repository.Summary.of(whole);
+  }
+
+  /// Opens a checkpoint of each shard, and stores what brings them all to one moment.
+  private List<HeldCheckpoint> fixMoment(
+      ClusterResponse first, TableReuse reuse, boolean isLastAttempt)
+      throws IOException, InterruptedException {
+    Manifest previous = reuse.previous();
     long nowMs = repository.clock.millis();
     boolean digestsAll =
-        Math.abs(nowMs - previous.getWholeDigestsAtMs()) >= WHOLE_DIGESTS_EVERY.toMillis();
+        reuse.isPreviousInDoubt()
+            || Math.abs(nowMs - previous.getWholeDigestsAtMs()) >= WHOLE_DIGESTS_EVERY.toMillis();
     manifest.setWholeDigestsAtMs(digestsAll ? nowMs : previous.getWholeDigestsAtMs());
     ClusterResponse cluster = nodes.cluster();
     var history =
@@ -95,7 +136,9 @@ public final class Backup implements AvailableCopy.Target {
             nodes, RECORD.plus(RECORD_PER_SHARD.multipliedBy(cluster.getShardsCount())).toMillis());
     List<HeldCheckpoint> shards = new ArrayList<>();
     for (HistoryPage start : history.read(0).getPagesList()) {
-      var shard = HeldCheckpoint.open(nodes, cluster, start.getArc(), previous, digestsAll);
+      var shard =
+          HeldCheckpoint.open(
+              nodes, cluster, start.getArc(), previous, digestsAll, unfinished.failedSources);
       shards.add(shard);
       history.continueAfter(start.getArc(), shard.checkpoint().getVersion());
       manifest
@@ -112,13 +155,9 @@ public final class Backup implements AvailableCopy.Target {
     }
     manifest.setAccess(
         nodes.<AccessResponse>ask(admin -> admin.access(AccessRequest.getDefaultInstance())));
-    markAsRunning(manifest.getTakenAtMs());
+    unfinished.protect(manifest.build()); // A new log can begin at these checkpoints.
     align(history);
-
-    Retention.awaitEnd(repository, progress);
-    new CheckpointUploader(repository, throttle(cluster), progress).run(nodes, shards, manifest);
-    repository.claimFor(first.getClusterId());
-    return commit(manifest.build());
+    return shards;
   }
 
   @Override
@@ -144,13 +183,6 @@ public final class Backup implements AvailableCopy.Target {
         throw new IOException("keyspace %s has just been created".formatted(keyspace.getName()));
       }
     }
-  }
-
-  /// Writes this backup's `running/` object, so that pruning keeps what it uploads or reuses.
-  private void markAsRunning(long atMs) throws IOException {
-    repository.write(
-        Repository.RUNNING + manifest.getId(),
-        manifest.clone().setTakenAtMs(atMs).build().toByteArray());
   }
 
   /// Stores the changes made since the shards' checkpoints, so that all shards can be restored to
@@ -207,19 +239,8 @@ public final class Backup implements AvailableCopy.Target {
   public String writePart(String suffix, byte[] content) throws IOException {
     String name = Repository.PARTS + manifest.getId() + "." + suffix;
     repository.write(name, content);
+    partBytes.put(name, content.length);
     manifest.setUploadedBytes(manifest.getUploadedBytes() + content.length);
     return name;
-  }
-
-  private Repository.Summary commit(Manifest whole) throws IOException {
-    if (Retention.mayGiveUp(whole, repository.clock.millis())) {
-      throw new IOException("it took about two days, so its objects may be deleted as unfinished");
-    }
-    if (!repository.objects().containsAll(Repository.objectsOf(whole))) {
-      throw new IOException(repository.bucket + " has lost objects of this backup");
-    }
-    repository.write(Repository.BACKUPS + whole.getId(), whole.toByteArray());
-    repository.bucket.delete(Repository.RUNNING + whole.getId());
-    return Repository.Summary.of(whole);
   }
 }

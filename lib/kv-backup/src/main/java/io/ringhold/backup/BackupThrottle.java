@@ -10,8 +10,10 @@ import java.util.concurrent.locks.ReentrantLock;
 /// The adaptive rate works and rests in turns. It compares the clients' latency in the two, so it
 /// need not know what latency is normal, and follows a load that changes.
 final class BackupThrottle {
-  /// The most file copies or other reads at once. Each can hold a table, so this bounds memory.
-  static final int STEPS_AT_ONCE = 8;
+  /// The most file copies or other reads at once. For S3, each can have a table in a temporary
+  /// file.
+  static final int STEPS_AT_ONCE =
+      Math.clamp(2L * Runtime.getRuntime().availableProcessors(), 8, 16);
 
   /// The fraction of their throughput that clients may lose to the backup on average.
   private static final double LOSS_MAX = 0.05;

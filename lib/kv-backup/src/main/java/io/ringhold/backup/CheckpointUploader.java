@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import com.google.common.base.Throwables;
 import com.google.protobuf.ByteString;
 import io.grpc.Context;
+import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.ringhold.api.admin.v1.AdminGrpc.AdminBlockingStub;
 import io.ringhold.api.admin.v1.DigestBackupRequest;
@@ -12,9 +13,10 @@ import io.ringhold.api.admin.v1.ReadBackupFileRequest;
 import io.ringhold.api.admin.v1.ShardCheckpoint;
 import io.ringhold.api.backup.v1.Manifest;
 import java.io.IOException;
-import java.nio.ByteBuffer;
+import java.io.OutputStream;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
@@ -26,39 +28,59 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorCompletionService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /// Copies missing checkpoint files to the repository and fetches digests, from all nodes at once.
 final class CheckpointUploader {
-  /// The number of files copied from a node at once: one is read, one encrypted, and one stored.
-  static final int FILES_PER_NODE = 3;
+  /// The number of files copied from a node at once. Even on few processors, one can be read while
+  /// another is encrypted and a third is synced.
+  static final int FILES_PER_NODE = Math.clamp(Runtime.getRuntime().availableProcessors(), 3, 8);
 
   private static final int CALL_MINUTES_MAX = 10;
 
   private final Repository repository;
+  private final TableReuse reuse;
   private final BackupThrottle throttle;
   private final Consumer<String> progress;
   private final Map<Integer, ByteString> digests = new ConcurrentHashMap<>();
   private final AtomicLong begunFiles = new AtomicLong();
+  private final AtomicLong uploadedBytes = new AtomicLong();
   private int allFiles;
 
-  private interface Task {
+  private interface Work {
     void run() throws IOException, InterruptedException;
   }
 
-  CheckpointUploader(Repository repository, BackupThrottle throttle, Consumer<String> progress) {
+  /// @param left counts the tasks of the shard that have not ended
+  private record Task(HeldCheckpoint shard, AtomicInteger left, Work work) {
+    Task {
+      left.incrementAndGet();
+    }
+  }
+
+  CheckpointUploader(
+      Repository repository, TableReuse reuse, BackupThrottle throttle, Consumer<String> progress) {
     this.repository = repository;
+    this.reuse = reuse;
     this.throttle = throttle;
     this.progress = progress;
   }
 
   /// Uploads the checkpoint files that the repository lacks, and adds each shard's digest and the
-  /// uploaded size to the manifest.
-  void run(AdminRpcClient nodes, List<HeldCheckpoint> shards, Manifest.Builder manifest)
+  /// uploaded size to the manifest. It releases each shard as soon as it has all of it.
+  ///
+  /// @param manifest has the checkpoints of `shards` in the same order, with the names of objects
+  /// @param failed hears of a shard whose node has failed a call
+  void run(
+      AdminRpcClient nodes,
+      List<HeldCheckpoint> shards,
+      Manifest.Builder manifest,
+      Consumer<HeldCheckpoint> failed)
       throws IOException, InterruptedException {
-    Set<String> stored = repository.objects();
+    Set<String> planned = new HashSet<>();
     BackupThrottle ofDigests = throttle.forDigests();
     List<Callable<Boolean>> workers = new ArrayList<>();
     var byAddress = shards.stream().collect(Collectors.groupingBy(HeldCheckpoint::address));
@@ -67,33 +89,42 @@ final class CheckpointUploader {
       Queue<Task> toCopy = new ConcurrentLinkedQueue<>();
       Queue<Task> toDigest = new ConcurrentLinkedQueue<>();
       for (HeldCheckpoint shard : source.getValue()) {
-        toDigest.add(() -> digest(node, shard, ofDigests));
-        for (ShardCheckpoint.File file : shard.checkpoint().getFilesList()) {
-          String name = Repository.nameOf(manifest.getId(), shard.checkpoint(), file);
-          if (stored.add(name)) {
-            toCopy.add(() -> throttle.run(file.getBytes(), () -> copy(node, shard, file, name)));
-            manifest.setUploadedBytes(manifest.getUploadedBytes() + file.getBytes());
+        var left = new AtomicInteger();
+        toDigest.add(new Task(shard, left, () -> digest(node, shard, ofDigests)));
+        ShardCheckpoint named = manifest.getCheckpoints(shards.indexOf(shard));
+        for (ShardCheckpoint.File file : named.getFilesList()) {
+          String name = ObjectNames.of(manifest.getId(), named, file);
+          if (planned.add(name)) {
+            toCopy.add(new Task(shard, left, () -> provide(node, shard, file, name)));
           }
         }
       }
       allFiles += toCopy.size();
-      workers.add(worker(source.getKey(), toDigest));
-      workers.addAll(Collections.nCopies(FILES_PER_NODE, worker(source.getKey(), toCopy)));
+      workers.add(worker(toDigest, failed));
+      workers.addAll(Collections.nCopies(FILES_PER_NODE, worker(toCopy, failed)));
     }
     runUntilOneFails(workers);
     shards.forEach(shard -> manifest.addDigests(requireNonNull(digests.get(shard.shard()))));
+    manifest.setUploadedBytes(manifest.getUploadedBytes() + uploadedBytes.get());
   }
 
-  private static Callable<Boolean> worker(String address, Queue<Task> tasks) {
+  private static Callable<Boolean> worker(Queue<Task> tasks, Consumer<HeldCheckpoint> failed) {
     return () -> {
-      try {
-        while (tasks.poll() instanceof Task task) {
-          task.run();
+      while (tasks.poll() instanceof Task(var shard, var left, var work)) {
+        try {
+          work.run();
+        } catch (StatusRuntimeException e) {
+          // The first failure interrupts the other calls, whose nodes are not to blame.
+          if (!Thread.currentThread().isInterrupted()) {
+            failed.accept(shard);
+          }
+          throw AdminRpcClient.failure(shard.address(), e);
         }
-        return true;
-      } catch (StatusRuntimeException e) {
-        throw AdminRpcClient.failure(address, e);
+        if (left.decrementAndGet() == 0) {
+          shard.release();
+        }
       }
+      return true;
     };
   }
 
@@ -119,27 +150,44 @@ final class CheckpointUploader {
     }
   }
 
-  private long copy(
+  private void provide(
       AdminBlockingStub node, HeldCheckpoint shard, ShardCheckpoint.File file, String name)
-      throws IOException {
+      throws IOException, InterruptedException {
     say(
         "shard %d: copying from %s, file %d of %d in all"
             .formatted(shard.shard(), shard.node(), begunFiles.incrementAndGet(), allFiles));
-    ByteBuffer content = Encryption.room(Math.toIntExact(file.getBytes()));
+    if (!reuse.canReuse(name, file.getBytes())) {
+      throttle.run(
+          file.getBytes(),
+          () -> {
+            repository.write(name, out -> read(node, shard, file, out));
+            return file.getBytes();
+          });
+      reuse.uploaded(name);
+      uploadedBytes.addAndGet(file.getBytes());
+    }
+  }
+
+  private static void read(
+      AdminBlockingStub node, HeldCheckpoint shard, ShardCheckpoint.File file, OutputStream out)
+      throws IOException {
     var request =
         ReadBackupFileRequest.newBuilder()
             .setCheckpoint(shard.checkpoint().getId())
             .setFile(file.getName())
             .build();
-    node.withDeadlineAfter(CALL_MINUTES_MAX, TimeUnit.MINUTES)
-        .readBackupFile(request)
-        .forEachRemaining(response -> response.getPiece().copyTo(content));
-    if (content.hasRemaining()) {
-      throw new IOException(
-          "node %s sent only a part of %s".formatted(shard.address(), file.getName()));
+    var pieces = node.withDeadlineAfter(CALL_MINUTES_MAX, TimeUnit.MINUTES).readBackupFile(request);
+    long bytes = 0;
+    while (pieces.hasNext()) {
+      ByteString piece = pieces.next().getPiece();
+      piece.writeTo(out);
+      bytes += piece.size();
     }
-    repository.write(name, content);
-    return file.getBytes();
+    if (bytes != file.getBytes()) {
+      throw Status.UNAVAILABLE
+          .withDescription("it has sent only a part of " + file.getName())
+          .asRuntimeException();
+    }
   }
 
   private void digest(AdminBlockingStub node, HeldCheckpoint shard, BackupThrottle ofDigests)

@@ -7,16 +7,23 @@ import io.ringhold.storage.io.DiskFileSystem;
 import io.ringhold.storage.io.FileSystem;
 import io.ringhold.storage.io.NoSpaceException;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.file.AccessDeniedException;
+import java.nio.file.DirectoryIteratorException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.PosixFilePermission;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /// A [Bucket] in a directory, with one file for each object.
 ///
@@ -55,19 +62,44 @@ final class DirectoryBucket implements Bucket {
 
   @Override
   public void put(String name, byte[] content) throws IOException {
+    put(name, out -> out.write(content));
+  }
+
+  @Override
+  public void put(String name, Content content) throws IOException {
     write(name, content, this::rename);
   }
 
   @Override
   public void putIfAbsent(String name, byte[] content) throws IOException {
-    write(name, content, this::moveIfAbsent);
+    write(name, out -> out.write(content), this::moveIfAbsent);
   }
 
   private interface Move {
     void run(Path from, Path to) throws IOException;
   }
 
-  private void write(String name, byte[] content, Move move) throws IOException {
+  private static final class Appender extends OutputStream {
+    private final AppendFile file;
+    private long written;
+
+    Appender(AppendFile file) {
+      this.file = file;
+    }
+
+    @Override
+    public void write(int one) throws IOException {
+      write(new byte[] {(byte) one});
+    }
+
+    @Override
+    public void write(byte[] bytes, int from, int length) throws IOException {
+      file.write(from == 0 ? bytes : Arrays.copyOfRange(bytes, from, from + length), length);
+      written += length;
+    }
+  }
+
+  private void write(String name, Content content, Move move) throws IOException {
     Path file = root.resolve(name);
     Path folder = requireNonNull(file.getParent());
     Path unfinished =
@@ -76,11 +108,13 @@ final class DirectoryBucket implements Bucket {
     try {
       prepare(folder);
       step = "write and sync the file";
-      try (AppendFile out = disk.create(unfinished)) {
-        out.write(content);
-        out.sync();
+      Appender out;
+      try (AppendFile created = disk.create(unfinished)) {
+        out = new Appender(created);
+        content.writeTo(out);
+        created.sync();
       }
-      requireSize(unfinished, content.length);
+      requireSize(unfinished, out.written);
       step = "rename the file";
       move.run(unfinished, file);
       step = "sync its directory";
@@ -111,29 +145,11 @@ final class DirectoryBucket implements Bucket {
     }
   }
 
-  /// Some mounts rename by copying. A copy that has stopped halfway must not stay, because the next
-  /// backup would reuse a table of that name without reading it.
+  /// Some mounts rename by copying, and a copy can stop halfway.
   private void rename(Path from, Path to) throws IOException {
     long bytes = Files.size(from);
-    boolean isNew = Files.notExists(to);
-    try {
-      disk.rename(from, to);
-      requireSize(to, bytes);
-    } catch (IOException e) {
-      // A whole file stays, because another backup may have stored or reused it meanwhile.
-      if (isNew && isShorter(to, bytes)) {
-        discard(to);
-      }
-      throw e;
-    }
-  }
-
-  private static boolean isShorter(Path file, long bytes) {
-    try {
-      return Files.size(file) < bytes;
-    } catch (IOException _) {
-      return false;
-    }
+    disk.rename(from, to);
+    requireSize(to, bytes);
   }
 
   /// Moves a file unless the target exists, by a hard link, which fails atomically in that case.
@@ -193,14 +209,45 @@ final class DirectoryBucket implements Bucket {
   }
 
   @Override
-  public Optional<byte[]> get(String name) throws IOException {
+  public <T> Optional<T> get(String name, Reader<T> reader) throws IOException {
+    InputStream opened;
     try {
-      return Optional.of(Files.readAllBytes(root.resolve(name)));
+      opened = Files.newInputStream(root.resolve(name));
     } catch (NoSuchFileException _) {
       return Optional.empty();
     }
+    try (opened) {
+      return Optional.of(reader.read(opened));
+    }
   }
 
+  @Override
+  public void forEach(String folder, Visitor visitor) throws IOException {
+    if (Files.notExists(root.resolve(folder))) {
+      return;
+    }
+    try (var files = Files.newDirectoryStream(root.resolve(folder))) {
+      for (Path file : files) {
+        if (describe(folder + file.getFileName()) instanceof Stored object) {
+          visitor.visit(object);
+        }
+      }
+    } catch (DirectoryIteratorException e) {
+      throw requireNonNull(e.getCause());
+    }
+  }
+
+  private @Nullable Stored describe(String name) throws IOException {
+    try {
+      var file = Files.readAttributes(root.resolve(name), BasicFileAttributes.class);
+      return new Stored(
+          name, file.size(), Long.toString(file.lastModifiedTime().to(TimeUnit.MICROSECONDS)));
+    } catch (NoSuchFileException _) {
+      return null; // It was deleted after the directory was read.
+    }
+  }
+
+  /// Reads only the directory, because on a network file system each file's size costs a request.
   @Override
   public List<String> list(String folder) throws IOException {
     try {

@@ -1,5 +1,6 @@
 package io.ringhold.backup;
 
+import io.ringhold.api.backup.v1.Segment;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Instant;
@@ -33,7 +34,7 @@ record LogEndMarker(Repository repository) {
     }
     if (notedMs == 0
         && lastMs > backupAtMs
-        && repository.segment(log.getLast()).getEndIsNoted()
+        && repository.segmentIfWhole(log.getLast()).map(Segment::getEndIsNoted).orElse(true)
         && notedMs() == 0) {
       throw lost("may be missing: the object %s is lost or damaged".formatted(NAME), lastMs);
     }

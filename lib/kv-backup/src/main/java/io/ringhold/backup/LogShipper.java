@@ -1,5 +1,7 @@
 package io.ringhold.backup;
 
+import io.ringhold.api.admin.v1.AccessRequest;
+import io.ringhold.api.admin.v1.AccessResponse;
 import io.ringhold.api.admin.v1.ClusterResponse;
 import io.ringhold.api.admin.v1.HistoryPage;
 import io.ringhold.api.backup.v1.Manifest;
@@ -21,6 +23,9 @@ public final class LogShipper implements AutoCloseable {
   private static final String GAP =
       "the log has a gap, because the cluster no longer has the changes that come next. ";
 
+  /// The feature level from which a cluster knows when its catalog has changed.
+  private static final int CATALOG_HISTORY = 13;
+
   private final AdminRpcClient nodes;
   private final Repository repository;
   private final Consumer<String> warnings;
@@ -32,41 +37,56 @@ public final class LogShipper implements AutoCloseable {
 
   private SegmentName last = new SegmentName(0, 0, 0, writer);
   private long notedMs;
-
-  /// The time up to which the log is archived, which the nodes export as a metric. It is capped at
-  /// the last upload's time, so a shard whose clock is ahead cannot hide that uploads stopped.
-  private long archivedAtMs;
+  private long epoch = 1;
+  private long unbrokenFromMs;
 
   /// @param until the repository has all changes up to this time
   /// @param more whether more changes are waiting, so that the next call should follow at once
-  public record Shipped(Instant until, long changes, boolean more) {}
+  /// @param unbrokenFromMs the log continues each backup that was taken at this time or later
+  public record Shipped(Instant until, long changes, boolean more, long unbrokenFromMs) {}
 
-  /// Creates a shipper that continues where the log ends. Without a log it begins at the last
-  /// backup, finished or not, or else at the present.
+  /// Creates a shipper that continues after the last undamaged segment. Without a log it begins at
+  /// the last backup, finished or not, or else at the present.
   public LogShipper(KvClientOptions cluster, Repository repository, Consumer<String> warnings)
       throws IOException, InterruptedException {
     this.repository = repository;
     this.warnings = warnings;
     nodes = new AdminRpcClient(cluster);
-    clusterId = nodes.cluster().getClusterId();
-    repository.claimFor(clusterId);
-    notedMs = new LogEndMarker(repository).notedMs();
+    try {
+      clusterId = nodes.cluster().getClusterId();
+      repository.claimFor(clusterId);
+      notedMs = new LogEndMarker(repository).notedMs();
+      findEnd();
+    } catch (IOException | RuntimeException e) {
+      nodes.close();
+      throw e;
+    }
+  }
+
+  private void findEnd() throws IOException {
     List<SegmentName> log = repository.log();
-    if (!log.isEmpty()) {
+    for (SegmentName name : log.reversed()) {
       last = log.getLast();
-      continueAfter(repository.segment(last));
+      if (repository.segmentIfWhole(name).orElse(null) instanceof Segment whole) {
+        continueAfter(whole);
+        // A log of 0.3.0 or before does not say whether it has a gap.
+        unbrokenFromMs =
+            whole.getUnbrokenFromMs() > 0 ? whole.getUnbrokenFromMs() : name.newestAtMs();
+        return;
+      }
     }
   }
 
   /// Uploads the cluster's next changes as one log segment. After an [IOException], call it again.
   public Shipped ship() throws IOException, InterruptedException {
-    Segment.Builder read = read();
-    ClusterResponse cluster = nodes.cluster();
-    Segment segment =
-        read.addAllKeyspaces(cluster.getKeyspacesList())
-            .setKeyspacesAtMs(repository.clock.millis())
-            .setEndIsNoted(notedMs > 0)
-            .build();
+    return ship(0);
+  }
+
+  /// @param restorableUntilMs the last moment that can be restored, for a metric of the nodes
+  Shipped ship(long restorableUntilMs) throws IOException, InterruptedException {
+    Segment.Builder read = read(restorableUntilMs).setEndIsNoted(notedMs > 0);
+    addCatalogs(read);
+    Segment segment = read.build();
     var name =
         new SegmentName(
             Math.max(last.newestAtMs(), HistoryReader.newestAtMs(segment)),
@@ -76,6 +96,7 @@ public final class LogShipper implements AutoCloseable {
     repository.claimFor(clusterId);
     repository.write(name.toString(), segment.toByteArray());
     continueAfter(segment);
+    unbrokenFromMs = segment.getUnbrokenFromMs();
     last = name;
     long untilMs = name.completeAtMs() - 1;
     if (untilMs > notedMs) { // not while a lost end is shipped again
@@ -85,68 +106,93 @@ public final class LogShipper implements AutoCloseable {
     return new Shipped(
         Instant.ofEpochMilli(untilMs),
         segment.getPagesList().stream().mapToLong(HistoryPage::getChangesCount).sum(),
-        HistoryReader.hasMore(segment));
+        HistoryReader.hasMore(segment),
+        unbrokenFromMs);
+  }
+
+  private void addCatalogs(Segment.Builder segment) throws IOException, InterruptedException {
+    ClusterResponse cluster = nodes.cluster();
+    var request = AccessRequest.newBuilder().setCatalogsFromEpoch(epoch).build();
+    AccessResponse access = nodes.ask(admin -> admin.access(request));
+    segment
+        .addAllKeyspaces(cluster.getKeyspacesList())
+        .setKeyspacesAtMs(repository.clock.millis())
+        .setEpoch(access.getEpoch());
+    segment.addAllCatalogs(
+        cluster.getFeatureLevel() >= CATALOG_HISTORY
+            ? access.getCatalogsList()
+            : List.of(
+                SavedCatalog.polled(
+                    segment.build(), access.getRolesList(), access.getUsersList())));
   }
 
   private void continueAfter(Segment segment) {
     reader = new HistoryReader(nodes, 0);
     reader.continueAfter(segment);
-    archivedAtMs = Math.min(HistoryReader.completeAtMs(segment), segment.getKeyspacesAtMs());
+    epoch = Math.max(1, segment.getEpoch());
   }
 
-  private Segment.Builder read() throws IOException, InterruptedException {
-    if (reader != null && readOn(reader) instanceof Segment.Builder next) {
-      return next;
+  private Segment.Builder read(long restorableUntilMs) throws IOException, InterruptedException {
+    if (reader != null && readOn(reader, restorableUntilMs) instanceof Segment.Builder next) {
+      return next.setUnbrokenFromMs(unbrokenFromMs);
     }
     boolean hasGap = reader != null;
     // Read this position before listing the backups: a backup that has no checkpoints by then
     // stores all changes up to this position itself.
-    Segment.Builder now = new HistoryReader(nodes, 0).read(0);
+    Segment.Builder now = new HistoryReader(nodes, 0).read(restorableUntilMs);
     for (Manifest backup : backupsAfterTheLog()) {
       var fromBackup = new HistoryReader(nodes, 0);
       backup
           .getCheckpointsList()
           .forEach(shard -> fromBackup.continueAfter(shard.getArc(), shard.getVersion()));
-      if (readOn(fromBackup) instanceof Segment.Builder next) {
+      if (readOn(fromBackup, restorableUntilMs) instanceof Segment.Builder next) {
         if (hasGap) {
           warnings.accept(
               GAP
                   + "It continues from backup %s. The moments in the gap cannot be restored"
                       .formatted(backup.getId()));
         }
-        return next;
+        return next.setUnbrokenFromMs(backup.getTakenAtMs());
       }
       hasGap = true;
     }
     if (hasGap) {
       warnings.accept(
-          GAP
-              + "It continues from now. Later moments can be restored only after a new backup: run kv backup create");
+          GAP + "It continues from now. The moments up to the next backup cannot be restored");
     }
-    return now;
+    return now.setUnbrokenFromMs(HistoryReader.newestAtMs(now.build()));
   }
 
   /// Reads the next segment, or returns null if the cluster no longer has its changes.
-  private Segment.@Nullable Builder readOn(HistoryReader from)
+  private static Segment.@Nullable Builder readOn(HistoryReader from, long restorableUntilMs)
       throws IOException, InterruptedException {
     try {
-      return from.read(archivedAtMs);
+      return from.read(restorableUntilMs);
     } catch (AdminRpcClient.HistoryGone _) {
       return null;
     }
   }
 
   /// Returns the last complete backup and the running backups that have checkpoints, oldest first,
-  /// without those that were taken before the end of the log.
+  /// without those that were taken before the end of the log. Their lists of files are left out.
   private List<Manifest> backupsAfterTheLog() throws IOException {
     // In this order, a backup that finishes meanwhile is not missed.
-    List<Manifest> running = repository.manifests(Repository.RUNNING);
-    List<Manifest> complete = repository.manifests(Repository.BACKUPS);
-    return Stream.concat(running.stream(), complete.reversed().stream().limit(1))
+    List<Manifest> all =
+        repository.summarize(
+            repository.names(Repository.RUNNING),
+            LogShipper::withoutFiles,
+            backup -> Instant.ofEpochMilli(backup.getTakenAtMs()));
+    return Stream.concat(all.stream(), Stream.of(withoutFiles(repository.previous())))
         .filter(backup ->
             backup.getCheckpointsCount() > 0 && backup.getTakenAtMs() >= last.completeAtMs())
         .sorted(Comparator.comparingLong(Manifest::getTakenAtMs))
         .toList();
+  }
+
+  private static Manifest withoutFiles(Manifest backup) {
+    var small = backup.toBuilder().clearStamps();
+    small.getCheckpointsBuilderList().forEach(shard -> shard.clearFiles().clearLeasedKeys());
+    return small.build();
   }
 
   @Override

@@ -33,7 +33,7 @@ record LogTail(Repository repository) {
       return Optional.empty();
     }
     SegmentName last = log.getLast();
-    if (!isAhead(last, repository.segment(last))) {
+    if (repository.segmentIfWhole(last).filter(segment -> isAhead(last, segment)).isEmpty()) {
       return Optional.empty();
     }
     if (maySplitTransactions(backup, last)) {

@@ -18,11 +18,8 @@ import java.util.concurrent.Future;
 /// Processes the next few items of a list in parallel, and returns the results in list order. A
 /// failure is thrown only when its result is taken.
 final class OrderedPrefetcher<T, R> implements AutoCloseable {
-  /// The most tables in memory at once. Decrypting one needs two copies, and the heap is 512 MiB.
-  static final int TABLES_IN_MEMORY_MAX = 4;
-
-  static final int SHARDS_AT_ONCE =
-      Math.clamp(Runtime.getRuntime().availableProcessors(), 2, TABLES_IN_MEMORY_MAX);
+  /// Each shard that is being restored holds a few new tables in memory, so 512 MiB allow eight.
+  static final int SHARDS_AT_ONCE = Math.clamp(Runtime.getRuntime().availableProcessors(), 2, 8);
 
   interface Work<T, R> {
     R on(T item) throws IOException, InterruptedException;

@@ -18,22 +18,22 @@ import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.HashSet;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
-import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Rebuilds a cluster's data at one point in time from a backup and the change log, in a scratch
-/// directory (see [ShardRebuilder]). When [#of] returns, every needed object was authentic, the log
-/// had no gap, and each shard that is needed whole had the digest of its source replica.
+/// directory. When [#of] returns, the log had no gap, and all needed objects were there.
+///
+/// A shard is checked when it is rebuilt: its objects must be authentic, and it must have the
+/// digest of its source replica. That has happened for all shards unless they are large (see
+/// [ShardRebuilder]).
 public final class Replay implements AutoCloseable {
   private static final Duration TTL_MAX = Duration.ofDays(36_500);
 
@@ -52,7 +52,10 @@ public final class Replay implements AutoCloseable {
   private final Restore.Selection selection;
 
   /// The keyspaces that existed at the restore point, by name.
-  final Map<String, Keyspace> keyspaces = new TreeMap<>();
+  final Map<String, Keyspace> keyspaces;
+
+  private final SavedCatalog catalog;
+  private final Set<String> mismatched = new TreeSet<>();
 
   /// The point in time to rebuild. If all fields are null, it is the last one in the repository.
   ///
@@ -69,7 +72,7 @@ public final class Replay implements AutoCloseable {
 
   private Replay(
       Repository repository,
-      Moment moment,
+      RestorePoint point,
       Restore.Selection selection,
       Path scratchParent,
       Consumer<String> progress)
@@ -77,25 +80,57 @@ public final class Replay implements AutoCloseable {
     this.repository = repository;
     this.selection = selection;
     this.progress = progress;
-    point = RestorePoint.of(repository, moment);
+    this.point = point;
     backup = point.backup();
     atMs = point.atMs();
+    catalog = new SavedCatalog(backup, point.untilMs());
     scratch = new ScratchEngine(scratchParent);
     try {
       openBackup();
       available =
           new SavedAvailable(repository, backup, point.untilMs(), selection, scratch, progress);
-      List<Keyspace> afterwards = readLog();
-      keepOnlySelected(afterwards);
-      rebuilder = new ShardRebuilder(shards, progress);
-      checkShards(afterwards);
+      readLog();
+      keyspaces = catalog.keyspaces();
+      keepOnlySelected();
+      rebuilder = new ShardRebuilder(repository, shards, scratch.directory, progress);
     } catch (IOException | RuntimeException e) {
-      scratch.close();
+      abandon(e);
       throw e;
     }
   }
 
-  /// Creates a replay of all data, which is fully verified and can restore any selection.
+  private void abandon(Exception cause) {
+    scratch.close();
+    if (cause instanceof DamageException damage) {
+      new Findings(repository).record(damage);
+    }
+  }
+
+  /// Checks all of a backup and of the log up to a moment, and records the result in the
+  /// repository. Unlike a restore, it does not fall back on an older backup.
+  public static Replay verified(
+      Repository repository, Moment moment, Path scratchParent, Consumer<String> progress)
+      throws IOException {
+    RestorePoint point = RestorePoint.of(repository, moment);
+    var replay = new Replay(repository, point, Restore.Selection.ALL, scratchParent, progress);
+    try {
+      replay.rebuilder.checkAll();
+      new Findings(repository).recordVerified(point.backup());
+      replay.checkFindings();
+      if (moment.equals(Moment.LATEST)) {
+        for (String lost : Inventory.lost(repository, id -> id.compareTo(replay.backupId()) > 0)) {
+          throw DamageException.of(
+              repository.bucket, Repository.BACKUPS + lost, "damaged or missing");
+        }
+      }
+      return replay;
+    } catch (IOException | RuntimeException e) {
+      replay.scratch.close();
+      throw e;
+    }
+  }
+
+  /// Creates a replay of all data, which can restore any selection.
   public static Replay of(
       Repository repository, Moment moment, Path scratchParent, Consumer<String> progress)
       throws IOException {
@@ -103,6 +138,7 @@ public final class Replay implements AutoCloseable {
   }
 
   /// Creates a replay that reads only the tables that `selection` needs, and can restore only that.
+  /// If the backup is damaged and `moment` names none, it tries the older ones with the log.
   ///
   /// @param scratchParent a directory with room for a few shards, and the log since the backup
   /// @param progress is called by several threads
@@ -113,7 +149,67 @@ public final class Replay implements AutoCloseable {
       Path scratchParent,
       Consumer<String> progress)
       throws IOException {
-    return new Replay(repository, moment, selection, scratchParent, progress);
+    RestorePoint point = RestorePoint.of(repository, moment);
+    try {
+      return begun(repository, point, selection, scratchParent, progress);
+    } catch (DamageException damage) {
+      for (Repository.Summary older :
+          moment.backup() == null ? repository.list().reversed() : List.<Repository.Summary>of()) {
+        if (older.takenAt().toEpochMilli() >= point.backup().getTakenAtMs()) {
+          continue;
+        }
+        try {
+          var manifest = Manifest.parseFrom(repository.read(Repository.BACKUPS + older.id()));
+          Replay replay =
+              begun(repository, point.from(manifest), selection, scratchParent, progress);
+          repository.warn(
+              "backup %s is used with the log instead of %s, which cannot be restored because of %s"
+                  .formatted(
+                      older.id(),
+                      point.backup().getId(),
+                      Collections.min(damage.objects.keySet())));
+          return replay;
+        } catch (DamageException _) {
+          // A still older backup may not need the damaged object.
+        } catch (BackupException _) {
+          break; // The log has a gap, which older backups would meet too.
+        }
+      }
+      throw damage;
+    }
+  }
+
+  private static Replay begun(
+      Repository repository,
+      RestorePoint point,
+      Restore.Selection selection,
+      Path scratchParent,
+      Consumer<String> progress)
+      throws IOException {
+    var replay = new Replay(repository, point, selection, scratchParent, progress);
+    try {
+      replay.checkFindings();
+      replay.rebuilder.begin();
+      return replay;
+    } catch (IOException | RuntimeException e) {
+      replay.abandon(e);
+      throw e;
+    }
+  }
+
+  /// Looks at the needed tables that an earlier check has found unusable. A damaged one may have
+  /// been put back since.
+  private void checkFindings() throws IOException {
+    Map<String, Findings.Kind> found = new Findings(repository).unusable();
+    for (SavedShard shard : shards) {
+      for (String table : shard.tables().keySet()) {
+        if (found.get(table) == Findings.Kind.MISMATCHED) {
+          mismatched.add(table);
+        } else if (found.containsKey(table) && !repository.isWhole(table)) {
+          throw DamageException.of(repository.bucket, table, "damaged or missing");
+        }
+      }
+    }
   }
 
   boolean has(Restore.Selection wanted) {
@@ -124,24 +220,35 @@ public final class Replay implements AutoCloseable {
     return backup.getId();
   }
 
-  /// When the backup was taken. AVAILABLE keyspaces are restored as of just before that time.
   public Instant backupAt() {
     return Instant.ofEpochMilli(backup.getTakenAtMs());
   }
 
-  /// Returns the names of the AVAILABLE keyspaces whose data is in the backup.
-  public List<String> available() {
-    return names(keyspace -> keyspace.hasAvailable() && available.has(keyspace));
-  }
-
-  /// Returns the AVAILABLE keyspaces without data in the backup: created later, or unreadable.
+  /// Returns the selected AVAILABLE keyspaces of which the repository has no data at all.
   public List<String> leftOut() {
-    return names(keyspace -> keyspace.hasAvailable() && !available.has(keyspace));
+    return names(
+        keyspace -> selection.has(keyspace) && keyspace.hasAvailable() && !available.has(keyspace));
   }
 
-  /// Whether the backup lacks the data of an AVAILABLE keyspace that existed when it was taken.
-  public boolean isIncomplete() {
-    return !Collections.disjoint(leftOut(), Repository.Summary.of(backup).leftOut());
+  /// Returns a sentence for each thing that the selected data lacks, or may lack.
+  public List<String> lacks() {
+    List<String> lacks = new ArrayList<>(catalog.doubts(selection));
+    if (!leftOut().isEmpty()) {
+      lacks.add(
+          "backup %s and its log lack these AVAILABLE keyspaces: %s. If another backup has one, restore it with --backup OTHER --keyspace NAME"
+              .formatted(backupId(), String.join(", ", leftOut())));
+    }
+    if (lacksMisdatedWrites) {
+      lacks.add(
+          "the time of a shard was ahead, so writes from before %s may have a later time, and are left out. To get all writes, leave out --to"
+              .formatted(at()));
+    }
+    if (!mismatched.isEmpty()) {
+      lacks.add(
+          "backup %s shares %s with a backup that differs from the replica that it was taken from, so some values may be wrong. If the cluster still runs, make a new backup"
+              .formatted(backupId(), Collections.min(mismatched)));
+    }
+    return lacks;
   }
 
   /// Returns the marker keyspaces (`restoring-...`) of restores that were running in the source
@@ -163,18 +270,12 @@ public final class Replay implements AutoCloseable {
     return point.segment() instanceof SegmentName end ? end.toString() : at().toString();
   }
 
-  /// Whether writes from before the restore point may be missing because a shard's clock was ahead.
-  public boolean lacksMisdatedWrites() {
-    return lacksMisdatedWrites;
-  }
-
   /// Whether a transaction may be restored in part. Only a replay up to a log segment risks that.
   public boolean maySplitTransactions() {
     return point.maySplitTransactions();
   }
 
   private void openBackup() throws IOException {
-    backup.getKeyspacesList().forEach(this::add);
     for (int index = 0; index < backup.getCheckpointsCount(); index++) {
       shards.add(new SavedShard(repository, backup, index, scratch));
     }
@@ -187,12 +288,12 @@ public final class Replay implements AutoCloseable {
     }
   }
 
-  private void keepOnlySelected(List<Keyspace> afterwards) throws IOException {
+  private void keepOnlySelected() throws IOException {
     if (selection.isWhole()) {
       return;
     }
     List<KeyRange> ranges =
-        Stream.concat(keyspaces.values().stream(), afterwards.stream())
+        keyspaces.values().stream()
             .filter(keyspace -> selection.has(keyspace) && !keyspace.hasAvailable())
             .map(keyspace -> range(keyspace, selection.prefix()))
             .toList();
@@ -203,12 +304,12 @@ public final class Replay implements AutoCloseable {
 
   /// The roles and users of the restore point.
   AccessResponse access() {
-    return backup.getAccess();
+    return catalog.access();
   }
 
   /// Checks the objects of all shards, which a restore must do before it changes a key that exists.
   void verify() throws IOException {
-    rebuilder.forEach(_ -> {});
+    rebuilder.verify();
   }
 
   /// Downloads all selected data, so that restoring it needs the repository no more.
@@ -216,51 +317,42 @@ public final class Replay implements AutoCloseable {
     rebuilder.join();
   }
 
-  private void checkShards(List<Keyspace> afterwards) throws IOException {
-    Set<Keyspace> withKeys = new HashSet<>();
-    rebuilder.forEach(
-        wave -> afterwards.stream().filter(later -> hasKeys(wave, later)).forEach(withKeys::add));
-    for (Keyspace later : afterwards) {
-      if (wasCreatedInTime(later, withKeys.contains(later))) {
-        add(later);
-      }
-    }
-  }
-
-  /// Fetches the log up to the restore point for the shards. Returns the keyspaces listed in the
-  /// fetched segments that reach past that point, as they may have been created just before it.
-  private List<Keyspace> readLog() throws IOException {
-    Set<Keyspace> afterwards = new LinkedHashSet<>();
+  /// Fetches the log up to the restore point. It skips a damaged segment, because the shards may
+  /// have had no changes in it, or another segment may have them too.
+  private void readLog() throws IOException {
     List<SegmentName> log = repository.log().stream().filter(point::mayNeed).toList();
-    try (var objects =
-        new OrderedPrefetcher<SegmentName, byte[]>(
-            log, SEGMENTS_AHEAD, name -> repository.read(name.toString()))) {
+    List<String> damaged = new ArrayList<>();
+    try (var segments = new OrderedPrefetcher<>(log, SEGMENTS_AHEAD, repository::segmentIfWhole)) {
       for (SegmentName name : log) {
-        if (completeAtMs() > point.untilMs()) {
+        if (completeAtMs() > point.untilMs() && catalog.isSettled()) {
           break;
         }
         progress.accept("fetching the log of " + Instant.ofEpochMilli(name.newestAtMs()));
-        Segment segment = Segment.parseFrom(objects.next());
+        if (!(segments.next().orElse(null) instanceof Segment segment)) {
+          damaged.add(name.toString());
+          continue;
+        }
+        lacksMisdatedWrites |=
+            completeAtMs() <= point.untilMs()
+                && name.newestAtMs() > point.untilMs()
+                && LogTail.isAhead(name, segment);
         for (SavedShard shard : shards) {
           shard.take(segment, point.untilMs());
         }
-        lacksMisdatedWrites |=
-            name.newestAtMs() > point.untilMs() && LogTail.isAhead(name, segment);
-        if (Math.max(name.newestAtMs(), segment.getKeyspacesAtMs()) <= point.untilMs()) {
-          keyspaces.clear();
-          segment.getKeyspacesList().forEach(this::add);
-        } else {
-          // Not only the first list: if the shipper's clock is ahead, that one is too old.
-          afterwards.addAll(segment.getKeyspacesList());
-        }
+        catalog.take(segment);
       }
     }
     if (!hasReachedRestorePoint()) {
       throw new BackupException(
-          "%s cannot be restored, because the log after backup %s ends earlier or has a gap. The last moment that can be restored from it is: --to %s"
-              .formatted(to(), backup.getId(), Instant.ofEpochMilli(completeAtMs() - 1)));
+          "%s cannot be restored, because the log after backup %s %s. The last moment that can be restored from it is: --to %s"
+              .formatted(
+                  to(),
+                  backup.getId(),
+                  damaged.isEmpty()
+                      ? "ends earlier or has a gap"
+                      : "has the damaged segment " + damaged.getFirst(),
+                  Instant.ofEpochMilli(completeAtMs() - 1)));
     }
-    return List.copyOf(afterwards);
   }
 
   private boolean hasReachedRestorePoint() throws IOException {
@@ -269,29 +361,6 @@ public final class Replay implements AutoCloseable {
       return shards.stream().allMatch(shard -> shard.hasTaken(last));
     }
     return completeAtMs() > atMs;
-  }
-
-  private void add(Keyspace keyspace) {
-    keyspaces.put(keyspace.getName(), keyspace);
-  }
-
-  /// Whether to add a keyspace that the log first lists after the restore point. A STRONG one is
-  /// added if it had keys by then; an AVAILABLE one if its name is new, to report it as left out.
-  private boolean wasCreatedInTime(Keyspace later, boolean hasKeys) {
-    Keyspace known = keyspaces.get(later.getName());
-    if (known != null && known.getId() == later.getId()) {
-      return false;
-    }
-    return later.hasAvailable() ? known == null : hasKeys;
-  }
-
-  private boolean hasKeys(List<ShardSlice> wave, Keyspace keyspace) {
-    return wave.stream()
-        .anyMatch(slice -> {
-          try (Cursor cursor = slice.shard().scan(range(keyspace, ""), atMs)) {
-            return cursor.next();
-          }
-        });
   }
 
   private static KeyRange range(Keyspace keyspace, String prefix) {

@@ -8,18 +8,23 @@ import io.ringhold.api.backup.v1.AvailableScan;
 import io.ringhold.api.backup.v1.Manifest;
 import io.ringhold.api.backup.v1.Segment;
 import java.io.IOException;
-import java.nio.ByteBuffer;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
-import java.util.regex.Pattern;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.function.Function;
 
 /// The backups and the log of one cluster, encrypted in a [Bucket]. docs/reference/formats.md lists
 /// its objects.
@@ -32,13 +37,11 @@ public final class Repository implements AutoCloseable {
   static final String LOG = "log/";
   static final String CLUSTER = "cluster";
 
-  /// Matches the object names that backups write: a folder, then the id of a table or backup.
-  private static final Pattern OURS =
-      Pattern.compile("\\w+/([-0-9a-f]{36}|\\d{8}-\\d{6}-\\p{XDigit}{4}(\\.[-.\\w]+)?)");
-
   final Bucket bucket;
   final InstantSource clock;
   private final Encryption encryption;
+  private final Consumer<String> warnings;
+  private final Set<String> warned = ConcurrentHashMap.newKeySet();
 
   /// @param uploadedBytes the size without the tables that the repository already had
   /// @param leftOut the AVAILABLE keyspaces that were unreadable, or created during the backup
@@ -72,84 +75,162 @@ public final class Repository implements AutoCloseable {
     }
   }
 
-  /// @param key at least 32 random characters
-  /// @throws BackupException when the repository was made with another key
   public Repository(Bucket bucket, String key) throws IOException {
-    this(bucket, key, InstantSource.system());
+    this(bucket, key, InstantSource.system(), _ -> {});
   }
 
   Repository(Bucket bucket, String key, InstantSource clock) throws IOException {
+    this(bucket, key, clock, _ -> {});
+  }
+
+  /// @param key at least 32 random characters
+  /// @param warnings hears once of each damaged object that the work can do without
+  /// @throws BackupException when the repository has another key
+  public Repository(Bucket bucket, String key, InstantSource clock, Consumer<String> warnings)
+      throws IOException {
     this.bucket = bucket;
     this.clock = clock;
-    encryption = new Encryption(key);
-    if (bucket
-        .get(CLUSTER)
-        .filter(sealed -> encryption.decrypt(CLUSTER, sealed).isEmpty())
-        .isPresent()) {
-      throw new BackupException(
-          "this is not the key of %s, or its object '%s' is damaged".formatted(bucket, CLUSTER));
+    this.warnings = warnings;
+    var keys = new KeyFiles(bucket);
+    encryption = keys.open(key);
+    keys.unusable(encryption)
+        .forEach(name -> warnOfDamage(name, "The next backup writes it again"));
+    if (readIfWhole(CLUSTER).isEmpty()) {
+      requireKeyWithoutClaim();
     }
+  }
+
+  /// Other objects must prove the key. With a wrong one, pruning would take all of them for
+  /// damaged.
+  private void requireKeyWithoutClaim() throws IOException {
+    List<String> proofs = new ArrayList<>(names(BACKUPS).reversed().stream().limit(3).toList());
+    if (proofs.isEmpty() && bucket.get(CLUSTER).isEmpty()) {
+      return; // The repository is new.
+    }
+    proofs.addAll(List.of(LogEndMarker.NAME, CLUSTER));
+    for (String name : proofs) {
+      if (encryption.keyNumber() > 1 || readIfWhole(name).isPresent()) {
+        if (readIfWhole(CLUSTER).isEmpty()) { // Another process may just have claimed it.
+          warnOfDamage(CLUSTER, "No restore needs it");
+        }
+        return;
+      }
+    }
+    throw new BackupException(
+        "this is not the key of %s, or its object '%s' is damaged".formatted(bucket, CLUSTER));
+  }
+
+  /// Replaces the key that opens the repository and encrypts new objects. The others stay as they
+  /// are. This instance cannot be used afterwards.
+  public void changeKey(String newKey) throws IOException {
+    String owner =
+        owner()
+            .orElseThrow(() ->
+                new BackupException(
+                    "%s is no repository, so nothing was changed".formatted(bucket)));
+    try {
+      Encryption next = new KeyFiles(bucket).change(encryption, newKey);
+      // This stops the processes that still write with the old key.
+      bucket.put(CLUSTER, next.encrypt(CLUSTER, owner.getBytes(UTF_8)));
+    } catch (IOException e) {
+      throw new IOException(
+          "the key may have been changed or not. No data is lost. Keep both keys, and see with kv backup list which one opens the repository. The cause: "
+              + e.getMessage(),
+          e);
+    }
+  }
+
+  private Optional<String> owner() throws IOException {
+    Optional<String> claim = readIfWhole(CLUSTER).map(id -> new String(id, UTF_8));
+    return claim.isPresent()
+        ? claim
+        : Optional.of(previous().getClusterId()).filter(id -> !id.isEmpty());
   }
 
   /// Records this cluster as the owner of an empty repository; throws if another owns it, as logs
   /// must not mix. Writers recheck, as without conditional writes a rival can overwrite the record.
   void claimFor(String clusterId) throws IOException {
     byte[] id = clusterId.getBytes(UTF_8);
-    Optional<byte[]> claim = bucket.get(CLUSTER);
-    if (claim.isEmpty()) {
-      if (objects().isEmpty() && log().isEmpty()) {
-        bucket.putIfAbsent(CLUSTER, encryption.encrypt(CLUSTER, id));
-      }
-      claim = bucket.get(CLUSTER); // another process may have been faster
+    if (readIfWhole(CLUSTER).filter(owner -> Arrays.equals(owner, id)).isPresent()) {
+      return;
     }
-    if (claim.isEmpty()) {
-      throw new BackupException(
-          "%s is neither empty nor a repository; choose another directory or prefix"
-              .formatted(bucket));
+    requirePresentKey();
+    if (bucket.get(CLUSTER).isEmpty() && isEmpty()) {
+      bucket.putIfAbsent(CLUSTER, encryption.encrypt(CLUSTER, id));
     }
-    byte[] owner =
-        encryption
-            .decrypt(CLUSTER, claim.get())
+    String owner = // another process may have been faster
+        owner()
             .orElseThrow(() ->
-                new IOException(
-                    "another process has claimed %s with another key, or its object '%s' is damaged"
-                        .formatted(bucket, CLUSTER)));
-    if (!Arrays.equals(owner, id)) {
+                new BackupException(
+                    "%s is neither empty nor a repository with this key, so nothing was written to it. Choose another directory or prefix"
+                        .formatted(bucket)));
+    if (!owner.equals(clusterId)) {
       throw new BackupException(
           "%s belongs to another cluster, and nothing was written to it. Choose a new directory or prefix. A new cluster needs its own, even if it was restored from this one"
               .formatted(bucket));
     }
-  }
-
-  /// The complete backups, oldest first.
-  public List<Summary> list() throws IOException {
-    return manifests(BACKUPS).stream().map(Summary::of).toList();
-  }
-
-  /// Returns the time that the archived log has reached in all shards; empty without a log.
-  public Optional<Instant> logEnd() throws IOException {
-    return log().stream()
-        .map(SegmentName::completeAtMs)
-        .max(Comparator.naturalOrder())
-        .map(ms -> Instant.ofEpochMilli(ms - 1));
-  }
-
-  List<Manifest> manifests(String folder) throws IOException {
-    List<Manifest> all = new ArrayList<>();
-    for (String name : names(folder)) {
-      if (find(name).orElse(null) instanceof byte[] content) {
-        all.add(Manifest.parseFrom(content));
-      }
+    if (readIfWhole(CLUSTER).isEmpty()) {
+      write(CLUSTER, id);
     }
-    all.sort(Comparator.comparingLong(Manifest::getTakenAtMs));
+  }
+
+  private boolean isEmpty() throws IOException {
+    var found = new AtomicBoolean();
+    forEachObject(_ -> found.set(true));
+    return !found.get() && log().isEmpty();
+  }
+
+  /// Throws if the key was changed, and writes a lost copy of the earlier keys again.
+  void repairKeys() throws IOException {
+    requirePresentKey();
+    new KeyFiles(bucket).repair(encryption);
+  }
+
+  private void requirePresentKey() throws IOException {
+    if (new KeyFiles(bucket).presentNumber() > encryption.keyNumber()) {
+      throw new BackupException(
+          "the key of %s has just been changed, so the work has stopped. Run the command again with the new key"
+              .formatted(bucket));
+    }
+  }
+
+  /// The complete backups whose manifests can be read, oldest first.
+  public List<Summary> list() throws IOException {
+    return summarize(names(BACKUPS), Summary::of, Summary::takenAt);
+  }
+
+  /// Reads manifests one at a time, because each can have megabytes, and sorts their summaries.
+  <T> List<T> summarize(
+      List<String> names, Function<Manifest, T> summary, Function<T, Instant> time)
+      throws IOException {
+    List<T> all = new ArrayList<>();
+    for (String name : names) {
+      manifest(name).map(summary).ifPresent(all::add);
+    }
+    all.sort(Comparator.comparing(time));
     return all;
   }
 
-  /// Returns the manifest of the newest complete backup; an empty one if missing or damaged.
+  /// Returns a manifest, or empty if it is gone. It is also empty, with a warning, if it is
+  /// damaged.
+  Optional<Manifest> manifest(String name) throws IOException {
+    try {
+      Optional<byte[]> content = find(name);
+      return content.isEmpty() ? Optional.empty() : Optional.of(Manifest.parseFrom(content.get()));
+    } catch (DamageException _) {
+      warnOfDamage(name, "No other backup needs it");
+      return Optional.empty();
+    }
+  }
+
+  /// Returns the manifest of the newest complete backup that can be read, or an empty one.
   Manifest previous() throws IOException {
-    List<String> all = names(BACKUPS);
-    Optional<byte[]> last = all.isEmpty() ? Optional.empty() : readIfWhole(all.getLast());
-    return Manifest.parseFrom(last.orElse(new byte[0]));
+    for (String name : names(BACKUPS).reversed()) {
+      if (manifest(name).orElse(null) instanceof Manifest newest) {
+        return newest;
+      }
+    }
+    return Manifest.getDefaultInstance();
   }
 
   boolean hasBackup(String id) throws IOException {
@@ -164,6 +245,14 @@ public final class Repository implements AutoCloseable {
     return BACKUPS + id;
   }
 
+  /// Returns the time that the archived log has reached in all shards; empty without a log.
+  public Optional<Instant> logEnd() throws IOException {
+    return log().stream()
+        .map(SegmentName::completeAtMs)
+        .max(Comparator.naturalOrder())
+        .map(ms -> Instant.ofEpochMilli(ms - 1));
+  }
+
   List<SegmentName> log() throws IOException {
     return bucket.list(LOG).stream().flatMap(name -> SegmentName.parse(name).stream()).toList();
   }
@@ -172,67 +261,114 @@ public final class Repository implements AutoCloseable {
     return Segment.parseFrom(read(name.toString()));
   }
 
-  static String nameOf(String backup, ShardCheckpoint shard, ShardCheckpoint.File file) {
-    return file.getTable().isEmpty()
-        ? PARTS + backup + "." + shard.getArc().getShard() + "." + file.getName()
-        : TABLES + file.getTable();
+  /// Returns a segment, or else empty. Then it warns, and records the damage for `follow`.
+  Optional<Segment> segmentIfWhole(SegmentName name) throws IOException {
+    try {
+      return Optional.of(segment(name));
+    } catch (DamageException e) {
+      warnOfDamage(name.toString(), "Moments that need it cannot be restored");
+      new Findings(this).record(e);
+      return Optional.empty();
+    }
   }
 
-  static Set<String> objectsOf(Manifest manifest) {
-    Set<String> names = new TreeSet<>(manifest.getSegmentsList());
-    manifest.getScansList().forEach(scan -> names.addAll(scan.getPartsList()));
-    manifest
-        .getCheckpointsList()
-        .forEach(shard ->
-            shard.getFilesList().forEach(file -> names.add(nameOf(manifest.getId(), shard, file))));
-    return names;
+  /// Visits all stored tables and other data files of backups, in use or not.
+  void forEachObject(Bucket.Visitor visitor) throws IOException {
+    for (String folder : List.of(TABLES, PARTS)) {
+      bucket.forEach(
+          folder,
+          object -> {
+            if (ObjectNames.isOurs(object.name())) {
+              visitor.visit(object);
+            }
+          });
+    }
   }
 
-  /// Returns the names of all stored tables and other data files of backups, in use or not.
-  Set<String> objects() throws IOException {
-    Set<String> names = new HashSet<>(names(TABLES));
-    names.addAll(names(PARTS));
-    return names;
+  /// Returns what the store says of those of these data files that it has.
+  Map<String, Bucket.Stored> describe(Set<String> names) throws IOException {
+    Map<String, Bucket.Stored> found = new HashMap<>();
+    forEachObject(object -> {
+      if (names.contains(object.name())) {
+        found.put(object.name(), object);
+      }
+    });
+    return found;
   }
 
-  private List<String> names(String folder) throws IOException {
-    return bucket.list(folder).stream().filter(OURS.asMatchPredicate()).toList();
+  List<String> names(String folder) throws IOException {
+    return bucket.list(folder).stream().filter(ObjectNames::isOurs).toList();
   }
 
   void write(String name, byte[] content) throws IOException {
     bucket.put(name, encryption.encrypt(name, content));
   }
 
-  /// Encrypts `content` in place and stores it. It must be a filled buffer from [Encryption#room].
-  void write(String name, ByteBuffer content) throws IOException {
-    bucket.put(name, encryption.encrypt(name, content));
+  void write(String name, Bucket.Content content) throws IOException {
+    bucket.put(name, out -> encryption.encrypt(name, content, out));
+  }
+
+  /// Writes an object of which only the name counts. That works on a full volume too, because an
+  /// empty file needs no block.
+  void mark(String name) throws IOException {
+    bucket.put(name, new byte[0]);
   }
 
   byte[] read(String name) throws IOException {
-    return find(name).orElseThrow(() -> unusable(name, "missing"));
+    return find(name).orElseThrow(() -> DamageException.of(bucket, name, "missing"));
   }
 
   /// Returns the decrypted content of an object, or empty if it is missing or damaged.
   Optional<byte[]> readIfWhole(String name) throws IOException {
-    return bucket.get(name).flatMap(sealed -> encryption.decrypt(name, sealed));
+    Optional<byte[]> sealed = bucket.get(name);
+    return sealed.isEmpty() ? sealed : encryption.decrypt(name, sealed.get());
   }
 
   private Optional<byte[]> find(String name) throws IOException {
-    Optional<byte[]> sealed = bucket.get(name);
-    if (sealed.isEmpty()) {
-      return sealed;
-    }
-    Optional<byte[]> plain = encryption.decrypt(name, sealed.get());
-    if (plain.isEmpty()) { // perhaps only on its way here
-      plain = readIfWhole(name);
-    }
-    return Optional.of(plain.orElseThrow(() -> unusable(name, "damaged")));
+    return fetch(name, in -> encryption.decrypt(name, in.readAllBytes()));
   }
 
-  private BackupException unusable(String name, String problem) {
-    return new BackupException(
-        "the object %s in %s is %s, so what depends on it cannot be restored. Choose another backup with --backup. To get a sound new backup, delete the object and run: kv backup create"
-            .formatted(name, bucket, problem));
+  /// Decrypts an object of any size into a file. If this throws, the file must not be used.
+  void download(String name, Path file) throws IOException {
+    Bucket.Reader<Optional<Path>> decrypt =
+        in -> {
+          try (var out = Files.newOutputStream(file)) {
+            return encryption.decrypt(name, in, out) ? Optional.of(file) : Optional.empty();
+          }
+        };
+    var _ = fetch(name, decrypt).orElseThrow(() -> DamageException.of(bucket, name, "missing"));
+  }
+
+  /// Downloads an object only to tell whether it is there and undamaged.
+  boolean isWhole(String name) throws IOException {
+    return bucket
+        .get(name, in -> encryption.decrypt(name, in, OutputStream.nullOutputStream()))
+        .orElse(false);
+  }
+
+  /// Returns what `decrypt` makes of an object, or empty if it is missing.
+  ///
+  /// @throws DamageException if `decrypt` returns empty twice. Once can be the network's fault
+  private <T> Optional<T> fetch(String name, Bucket.Reader<Optional<T>> decrypt)
+      throws IOException {
+    for (int attempt = 1; attempt <= 2; attempt++) {
+      Optional<Optional<T>> found = bucket.get(name, decrypt);
+      if (found.isEmpty() || found.get().isPresent()) {
+        return found.flatMap(plain -> plain);
+      }
+    }
+    requirePresentKey();
+    throw DamageException.of(bucket, name, "damaged");
+  }
+
+  void warnOfDamage(String name, String meaning) {
+    warn("the object %s in %s is damaged or missing. %s".formatted(name, bucket, meaning));
+  }
+
+  void warn(String warning) {
+    if (warned.add(warning)) {
+      warnings.accept(warning);
+    }
   }
 
   @Override

@@ -4,6 +4,7 @@ import io.ringhold.api.admin.v1.Keyspace;
 import io.ringhold.api.backup.v1.Manifest;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.HexFormat;
@@ -62,8 +63,15 @@ record RestoreMarker(String backup, String hash) {
       warnings.accept(unprotected(e.getMessage()));
       return false;
     }
+    boolean isLeaving =
+        PruneMarker.all(repository).stream()
+            .anyMatch(marker ->
+                marker.backup().equals(backup) && marker.counts(repository.clock.millis()));
     requireBackup(repository, backup);
-    return true;
+    if (isLeaving) {
+      warnings.accept(unprotected("a command has begun to delete it"));
+    }
+    return !isLeaving;
   }
 
   private String unprotected(@Nullable String cause) {
@@ -91,26 +99,32 @@ record RestoreMarker(String backup, String hash) {
   /// backup count too, in case a restore could not write its object, or the object has expired.
   static Set<String> neededBackups(Repository repository) throws IOException {
     Set<String> needed = new HashSet<>();
-    for (Manifest object : repository.manifests(Repository.RESTORING)) {
-      if (!hasExpired(object, repository)) {
-        needed.add(object.getId().substring(0, object.getId().indexOf('.')));
+    for (String name : repository.names(Repository.RESTORING)) {
+      if (!hasExpired(name, repository)) {
+        needed.add(ObjectNames.backupOf(name));
       }
     }
-    repository.list().reversed().stream()
-        .limit(1)
-        .flatMap(newest -> newest.unfinishedRestores().stream())
+    among(repository.previous().getKeyspacesList())
         .forEach(name -> needed.add(name.substring(PREFIX.length(), name.lastIndexOf('-'))));
     return needed;
   }
 
   static List<String> expiredObjects(Repository repository) throws IOException {
-    return repository.manifests(Repository.RESTORING).stream()
-        .filter(object -> hasExpired(object, repository))
-        .map(object -> Repository.RESTORING + object.getId())
-        .toList();
+    List<String> expired = new ArrayList<>();
+    for (String name : repository.names(Repository.RESTORING)) {
+      if (hasExpired(name, repository)) {
+        expired.add(name);
+      }
+    }
+    return expired;
   }
 
-  private static boolean hasExpired(Manifest object, Repository repository) {
-    return repository.clock.millis() - object.getTakenAtMs() >= OBJECT_LIFE.toMillis();
+  /// A damaged object never expires, because its restore may still run.
+  private static boolean hasExpired(String name, Repository repository) throws IOException {
+    return repository
+        .manifest(name)
+        .filter(
+            object -> repository.clock.millis() - object.getTakenAtMs() >= OBJECT_LIFE.toMillis())
+        .isPresent();
   }
 }

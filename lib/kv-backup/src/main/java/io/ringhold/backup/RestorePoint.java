@@ -3,7 +3,8 @@ package io.ringhold.backup;
 import io.ringhold.api.backup.v1.Manifest;
 import java.io.IOException;
 import java.time.Instant;
-import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// The backup from which a [Replay] starts, and the point in the change log at which it ends.
@@ -39,6 +40,13 @@ record RestorePoint(
           false);
     }
     long lastMs = new LogEndMarker(repository).lastMomentMs(backup.getTakenAtMs());
+    for (String lost : Inventory.lost(repository, id -> id.compareTo(backup.getId()) > 0)) {
+      if (ObjectNames.beganAt(lost).plusSeconds(1).toEpochMilli() > lastMs) {
+        throw new BackupException(
+            "the manifest of backup %s in %s is damaged or missing, and the log does not reach its moment, so nothing was done. For the newest data that is left, add: --backup %s --to %s"
+                .formatted(lost, repository.bucket, backup.getId(), Instant.ofEpochMilli(lastMs)));
+      }
+    }
     SegmentName end = tail.defaultEnd(backup, lastMs).orElse(null);
     return new RestorePoint(
         backup, end == null ? lastMs : uploadedAtMs(repository, end, backup), end, false);
@@ -53,17 +61,28 @@ record RestorePoint(
 
   private static Manifest backup(
       Repository repository, @Nullable String id, @Nullable Instant before) throws IOException {
-    List<Manifest> candidates =
-        id == null
-            ? repository.manifests(Repository.BACKUPS)
-            : List.of(Manifest.parseFrom(repository.read(repository.existing(id))));
-    return candidates.reversed().stream()
-        .filter(one -> before == null || one.getTakenAtMs() <= before.toEpochMilli())
-        .findFirst()
-        .orElseThrow(() ->
-            new BackupException(
-                "found no backup%s in %s; see: kv backup list"
-                    .formatted(before == null ? "" : " from before " + before, repository.bucket)));
+    Predicate<Instant> isEarlyEnough = takenAt -> before == null || !takenAt.isAfter(before);
+    Optional<String> chosen =
+        id != null
+            ? Optional.of(id)
+            : repository.list().reversed().stream()
+                .filter(one -> isEarlyEnough.test(one.takenAt()))
+                .map(Repository.Summary::id)
+                .findFirst();
+    if (chosen.isPresent()) {
+      Manifest backup = Manifest.parseFrom(repository.read(repository.existing(chosen.get())));
+      if (isEarlyEnough.test(Instant.ofEpochMilli(backup.getTakenAtMs()))) {
+        return backup;
+      }
+    }
+    throw new BackupException(
+        "found no backup%s in %s; see: kv backup list"
+            .formatted(before == null ? "" : " from before " + before, repository.bucket));
+  }
+
+  /// Returns the same point, to be rebuilt from another backup.
+  RestorePoint from(Manifest other) {
+    return new RestorePoint(other, atMs, segment, maySplitTransactions);
   }
 
   /// Returns the latest write time to restore; [Long#MAX_VALUE] if the restore ends at a segment.

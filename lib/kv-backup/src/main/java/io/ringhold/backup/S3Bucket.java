@@ -4,14 +4,28 @@ import static java.net.HttpURLConnection.HTTP_CONFLICT;
 import static java.net.HttpURLConnection.HTTP_NOT_FOUND;
 import static java.net.HttpURLConnection.HTTP_NOT_IMPLEMENTED;
 import static java.net.HttpURLConnection.HTTP_PRECON_FAILED;
+import static java.util.Objects.requireNonNullElse;
 
+import com.google.common.io.CountingInputStream;
 import java.io.ByteArrayInputStream;
+import java.io.EOFException;
+import java.io.FilterInputStream;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.net.URI;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.security.DigestOutputStream;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
-import java.util.List;
+import java.util.Base64;
+import java.util.Iterator;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -20,14 +34,18 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
 import software.amazon.awssdk.core.checksums.ResponseChecksumValidation;
+import software.amazon.awssdk.core.exception.RetryableException;
 import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.core.sync.RequestBody;
+import software.amazon.awssdk.http.ContentStreamProvider;
 import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.s3.S3Client;
+import software.amazon.awssdk.services.s3.model.ListObjectsV2Response;
 import software.amazon.awssdk.services.s3.model.NoSuchKeyException;
 import software.amazon.awssdk.services.s3.model.PutObjectResponse;
 import software.amazon.awssdk.services.s3.model.S3Exception;
+import software.amazon.awssdk.services.s3.model.S3Object;
 import software.amazon.awssdk.utils.Md5Utils;
 
 /// A [Bucket] in S3 or an S3-compatible store. The SDK finds and renews credentials, and retries.
@@ -103,6 +121,44 @@ final class S3Bucket implements Bucket {
     call("write", name, () -> upload(name, content, null));
   }
 
+  /// The content goes through a temporary file, because a request begins with its size and its
+  /// checksum, and may have to be repeated.
+  @Override
+  public void put(String name, Content content) throws IOException {
+    try (FileChannel file =
+        FileChannel.open(
+            Files.createTempFile("ringhold-upload-", ""),
+            StandardOpenOption.READ,
+            StandardOpenOption.WRITE,
+            StandardOpenOption.DELETE_ON_CLOSE)) {
+      var out = new DigestOutputStream(Channels.newOutputStream(file), md5());
+      content.writeTo(out);
+      long bytes = file.size();
+      String checksum = Base64.getEncoder().encodeToString(out.getMessageDigest().digest());
+      call("write", name, () -> upload(name, () -> fromStart(file), bytes, checksum, null));
+    }
+  }
+
+  private static MessageDigest md5() {
+    try {
+      return MessageDigest.getInstance("MD5");
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException("every JDK has MD5", e);
+    }
+  }
+
+  /// Returns a stream over the file, which stays open when the SDK closes the stream.
+  private static InputStream fromStart(FileChannel file) {
+    try {
+      return new FilterInputStream(Channels.newInputStream(file.position(0))) {
+        @Override
+        public void close() {}
+      };
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
   @Override
   public void putIfAbsent(String name, byte[] content) throws IOException {
     call("write", name, () -> uploadIfAbsent(name, content));
@@ -130,58 +186,87 @@ final class S3Bucket implements Bucket {
   }
 
   /// Returns the time limit for a transfer of this size, which may share a slow link with others.
-  private static Duration transferTime(int bytes) {
+  private static Duration transferTime(long bytes) {
     return ATTEMPT_MAX.plusMinutes(bytes >> 20);
   }
 
-  /// Uploads an object with an MD5 checksum, which all stores know and which Object Lock needs.
   private PutObjectResponse upload(String name, byte[] content, @Nullable String ifNoneMatch) {
-    Duration timeout = transferTime(content.length);
+    return upload(
+        name,
+        () -> new ByteArrayInputStream(content),
+        content.length,
+        Md5Utils.md5AsBase64(content),
+        ifNoneMatch);
+  }
+
+  /// Uploads an object with an MD5 checksum, which all stores know and which Object Lock needs.
+  private PutObjectResponse upload(
+      String name,
+      ContentStreamProvider content,
+      long bytes,
+      String md5,
+      @Nullable String ifNoneMatch) {
     return s3.putObject(
         put ->
             put.bucket(bucket)
                 .key(prefix + name)
-                .overrideConfiguration(call -> call.apiCallAttemptTimeout(timeout))
-                .contentMD5(Md5Utils.md5AsBase64(content))
+                .overrideConfiguration(call -> call.apiCallAttemptTimeout(transferTime(bytes)))
+                .contentMD5(md5)
                 .ifNoneMatch(ifNoneMatch),
-        RequestBody.fromContentProvider(
-            () -> new ByteArrayInputStream(content), content.length, "application/octet-stream"));
+        RequestBody.fromContentProvider(content, bytes, "application/octet-stream"));
   }
 
   @Override
-  public Optional<byte[]> get(String name) throws IOException {
+  public <T> Optional<T> get(String name, Reader<T> reader) throws IOException {
     return call(
         "read",
         name,
         () -> {
           try {
             return Optional.of(
-                s3.getObjectAsBytes(get ->
+                s3.getObject(
+                    get ->
                         get.bucket(bucket)
                             .key(prefix + name)
                             .overrideConfiguration(
-                                call -> call.apiCallAttemptTimeout(DOWNLOAD_MAX)))
-                    .asByteArrayUnsafe());
+                                call -> call.apiCallAttemptTimeout(DOWNLOAD_MAX)),
+                    (response, body) -> read(body, response.contentLength(), reader)));
           } catch (NoSuchKeyException _) {
             return Optional.empty();
           }
         });
   }
 
+  /// A download that ends early is repeated. It must not pass for a damaged object.
+  private static <T> T read(InputStream body, @Nullable Long bytes, Reader<T> reader) {
+    try {
+      var counted = new CountingInputStream(body);
+      T result = reader.read(counted);
+      var _ = counted.transferTo(OutputStream.nullOutputStream());
+      if (bytes != null && counted.getCount() < bytes) {
+        throw new EOFException("the download has ended early");
+      }
+      return result;
+    } catch (IOException e) {
+      throw RetryableException.create(String.valueOf(e.getMessage()), e);
+    }
+  }
+
   @Override
-  public List<String> list(String folder) throws IOException {
-    return call(
-        "list",
-        folder,
-        () ->
-            s3
-                .listObjectsV2Paginator(list -> list.bucket(bucket).prefix(prefix + folder))
-                .contents()
-                .stream()
-                .map(object -> object.key().substring(prefix.length()))
-                .filter(name -> !name.endsWith("/"))
-                .sorted()
-                .toList());
+  public void forEach(String folder, Visitor visitor) throws IOException {
+    Iterator<ListObjectsV2Response> pages =
+        s3.listObjectsV2Paginator(list -> list.bucket(bucket).prefix(prefix + folder)).iterator();
+    while (pages.hasNext()) {
+      for (S3Object object : call("list", folder, pages::next).contents()) {
+        if (!object.key().endsWith("/")) {
+          visitor.visit(
+              new Stored(
+                  object.key().substring(prefix.length()),
+                  requireNonNullElse(object.size(), 0L),
+                  object.lastModified() + " " + object.eTag()));
+        }
+      }
+    }
   }
 
   @Override

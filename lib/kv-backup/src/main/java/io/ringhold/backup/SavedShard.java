@@ -1,5 +1,7 @@
 package io.ringhold.backup;
 
+import com.google.common.io.MoreFiles;
+import com.google.common.io.RecursiveDeleteOption;
 import com.google.protobuf.ByteString;
 import io.ringhold.api.admin.v1.HistoryPage;
 import io.ringhold.api.admin.v1.ShardCheckpoint;
@@ -9,6 +11,7 @@ import io.ringhold.api.v1.Change;
 import io.ringhold.bytes.KeyRange;
 import io.ringhold.ring.Arc;
 import io.ringhold.storage.CheckpointEdits;
+import io.ringhold.storage.StorageException;
 import io.ringhold.storage.io.DiskFileSystem;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -16,7 +19,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -25,9 +30,8 @@ import java.util.stream.Stream;
 /// One shard of a backup, ready to be rebuilt any number of times. The scratch directory has its
 /// manifest and its share of the log. Its tables stay in the repository.
 final class SavedShard {
-  /// The tables that one shard downloads at once, so that all shards together fit into memory.
-  private static final int TABLES_AT_ONCE =
-      OrderedPrefetcher.TABLES_IN_MEMORY_MAX / OrderedPrefetcher.SHARDS_AT_ONCE;
+  /// The tables that one shard downloads at once, so that it seldom waits for the store.
+  private static final int TABLES_AT_ONCE = 3;
 
   private final Repository repository;
   private final ScratchEngine scratch;
@@ -82,6 +86,17 @@ final class SavedShard {
     return changedBytes + tables.stream().mapToLong(ShardCheckpoint.File::getBytes).sum();
   }
 
+  /// Returns the objects of the needed tables, each with its stored size.
+  Map<String, Long> tables() {
+    Map<String, Long> sizes = new HashMap<>();
+    tables.forEach(table -> sizes.put(nameOf(table), table.getBytes() + Encryption.OVERHEAD));
+    return sizes;
+  }
+
+  private String nameOf(ShardCheckpoint.File file) {
+    return ObjectNames.of(backup, checkpoint, file);
+  }
+
   long completeAtMs() {
     return coverage.completeAtMs();
   }
@@ -125,6 +140,8 @@ final class SavedShard {
   }
 
   /// Downloads the tables and applies the changes. Only the first rebuild verifies the digest.
+  ///
+  /// @throws DamageException with all objects of the shard that cannot be used
   RebuiltShard rebuild(Consumer<String> progress) throws IOException {
     Path directory = Files.createDirectory(local("download"));
     try (Stream<Path> files = Files.list(manifest)) {
@@ -132,23 +149,36 @@ final class SavedShard {
         Files.copy(file, directory.resolve(file.getFileName()));
       }
     }
+    List<DamageException> damage = new ArrayList<>();
     try (var fetched =
         new OrderedPrefetcher<>(tables, TABLES_AT_ONCE, table -> download(table, directory))) {
       for (int table = 1; table <= tables.size(); table++) {
         progress.accept(
             "shard %d: fetching table %d of %d".formatted(number(), table, tables.size()));
-        var _ = fetched.next();
+        try {
+          var _ = fetched.next();
+        } catch (DamageException e) {
+          damage.add(e);
+        }
       }
     }
+    DamageException.throwAll(damage);
+    try {
+      return open(directory, progress);
+    } catch (StorageException.Corruption e) {
+      throw mismatch(
+          "has a table that was damaged before it was uploaded (%s)".formatted(e.getMessage()));
+    }
+  }
+
+  private RebuiltShard open(Path directory, Consumer<String> progress) throws IOException {
     scratch.engine.replaceShard(storeName(), directory);
     var shard = new RebuiltShard(scratch.engine.openShard(storeName()), checkpoint);
     shard.apply(changesBeforeDigest);
     if (isDigestDue) {
       progress.accept("shard %d: comparing its digest".formatted(number()));
       if (!shard.digest().equals(digest)) {
-        throw new BackupException(
-            "shard %d of backup %s differs from the replica that it was taken from, so it is not restored. Choose another backup with --backup"
-                .formatted(number(), backup));
+        throw mismatch("differs from the replica that it was taken from");
       }
       isDigestDue = false;
     }
@@ -157,8 +187,21 @@ final class SavedShard {
     return shard;
   }
 
-  void dropRebuilt() {
+  private DamageException mismatch(String problem) {
+    Map<String, Findings.Kind> objects = new HashMap<>();
+    checkpoint.getFilesList().forEach(file -> objects.put(nameOf(file), Findings.Kind.MISMATCHED));
+    return new DamageException(
+        "shard %d of backup %s %s, so it is not restored. Choose another backup with --backup. If the cluster still runs, make a new one: kv backup create"
+            .formatted(number(), backup, problem),
+        objects);
+  }
+
+  /// Frees the scratch space of the last rebuild, also of one that has failed.
+  void dropRebuilt() throws IOException {
     scratch.engine.dropShard(storeName());
+    if (Files.exists(local("download"))) {
+      MoreFiles.deleteRecursively(local("download"), RecursiveDeleteOption.ALLOW_INSECURE);
+    }
   }
 
   private String storeName() {
@@ -167,10 +210,7 @@ final class SavedShard {
 
   private Path download(ShardCheckpoint.File file, Path directory) throws IOException {
     Path local = directory.resolve(Path.of(file.getName()).getFileName());
-    // Files.write would make a system call for each 8 KiB.
-    try (var out = Files.newOutputStream(local)) {
-      out.write(repository.read(Repository.nameOf(backup, checkpoint, file)));
-    }
+    repository.download(nameOf(file), local);
     return local;
   }
 }

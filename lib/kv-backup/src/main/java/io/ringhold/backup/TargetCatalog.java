@@ -19,6 +19,7 @@ import io.ringhold.api.admin.v1.SetRoleRequest;
 import io.ringhold.api.admin.v1.SetUserRequest;
 import io.ringhold.api.admin.v1.User;
 import java.io.IOException;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BiFunction;
@@ -119,19 +120,27 @@ record TargetCatalog(AdminRpcClient nodes) {
       }
     }
     for (User user : saved.getUsersList()) {
+      // The roles come last. A user who has none, and no password, may be from an interrupted run.
       if (existing.getUsersList().stream()
+          .filter(other -> other.getRolesCount() > 0 || other.getPasswords() > 0)
           .noneMatch(other -> other.getName().equals(user.getName()))) {
-        var roles =
-            SetUserRequest.newBuilder().setName(user.getName()).addAllRoles(user.getRolesList());
-        change((admin, now) -> admin.setUser(roles.setEpoch(now.getEpoch()).build()));
-        var quota =
-            LimitUserRequest.newBuilder()
-                .setUser(user.getName())
-                .setOperationsPerSecond(user.getOperationsPerSecond())
-                .setBytesPerSecond(user.getBytesPerSecond());
-        change((admin, now) -> admin.limitUser(quota.setEpoch(now.getEpoch()).build()));
+        if (user.getOperationsPerSecond() > 0 || user.getBytesPerSecond() > 0) {
+          setUser(user.getName(), List.of());
+          var quota =
+              LimitUserRequest.newBuilder()
+                  .setUser(user.getName())
+                  .setOperationsPerSecond(user.getOperationsPerSecond())
+                  .setBytesPerSecond(user.getBytesPerSecond());
+          change((admin, now) -> admin.limitUser(quota.setEpoch(now.getEpoch()).build()));
+        }
+        setUser(user.getName(), user.getRolesList());
       }
     }
+  }
+
+  private void setUser(String name, List<String> roles) throws IOException, InterruptedException {
+    var request = SetUserRequest.newBuilder().setName(name).addAllRoles(roles);
+    change((admin, now) -> admin.setUser(request.setEpoch(now.getEpoch()).build()));
   }
 
   private static Role withoutDropped(Role role, ClusterResponse cluster) {

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -40,7 +40,8 @@ class BackupTest extends WithFakeCluster {
   void anAvailableKeyspaceThatIsCreatedMeanwhileIsSaved() throws Exception {
     bucket.once("PUT " + Repository.RUNNING, () -> cluster.create(FakeCluster.available("carts")));
     try (var replay = replay(of(backUp()))) {
-      assertThat(replay.available()).containsExactly("carts");
+      assertThat(replay.keyspaces).containsKey("carts");
+      assertThat(replay.leftOut()).isEmpty();
     }
     assertThat(backups()).hasSize(1);
   }
@@ -64,19 +65,59 @@ class BackupTest extends WithFakeCluster {
   }
 
   @Test
-  void aBackupWaitsForARunningRetentionUntilItsMarkerExpires() throws Exception {
-    repository.claimFor(cluster.id);
-    repository.write("pruning/" + nowMs.get() + "-killed", new byte[0]);
-    List<String> steps = new ArrayList<>();
-    Backup.create(
-        cluster.options(),
-        repository,
-        new BackupRate.Fixed(0),
-        step -> {
-          steps.add(step);
-          nowMs.addAndGet(Duration.ofMinutes(20).toMillis());
-        });
-    assertThat(steps.getFirst()).startsWith("waiting while old backups are deleted");
+  void aBackupWhoseBaseIsDeletedBeforeItIsProtectedUploadsItsOwnTables() throws Exception {
+    String old = backUp();
+    bucket.once(
+        "LIST tables/", () -> Retention.delete(repository, List.of(old), false, warnings::add));
+    String id = backUp();
+    assertThat(bucket.list("tables/")).isNotEmpty().allMatch(name -> name.contains(id));
+    assertThat(restored(of(id))).containsOnlyKeys("a");
+  }
+
+  @Test
+  void failedAttemptsLeaveOneMarker() {
+    bucket.refuse("PUT tables/");
+    assertThatThrownBy(this::backUp).hasMessageContaining("not finished");
+    assertThat(bucket.objects.keySet())
+        .filteredOn(name -> name.matches("(running|active)/.*"))
+        .hasSize(1);
+  }
+
+  @Test
+  void anUnchangedTableIsNotDownloadedAndACopiedOneIsNotUploaded() throws Exception {
+    backUp();
+    bucket.refuse("GET tables/");
+    backUp();
+    bucket.objects.replaceAll((_, content) -> content.clone());
+    bucket.refuse("PUT tables/");
+    assertThat(restored(of(backUp()))).containsOnlyKeys("a");
+  }
+
+  @Test
+  void aTableThatIsUploadedAgainRepairsTheOlderBackups() throws Exception {
+    String old = backUp();
+    bucket.objects.get(bucket.list("tables/").getFirst())[20] ^= 1;
+    assertThatThrownBy(() -> verify(of(old))).hasMessageContaining("is damaged");
+    assertThat(Inventory.of(repository).backups()).noneMatch(Inventory.Entry::isSound);
+    backUp();
+    assertThat(Inventory.of(repository).backups()).allMatch(Inventory.Entry::isSound);
+    assertThat(restored(of(old))).containsOnlyKeys("a");
+  }
+
+  @Test
+  void anObjectThatChangesDuringTheBackupIsUploadedAgain() throws Exception {
+    backUp();
+    String table = bucket.list("tables/").getFirst();
+    byte[] damaged = bucket.objects.get(table).clone();
+    damaged[20] ^= 1;
+    var lists = new AtomicInteger();
+    bucket.hook =
+        request -> {
+          if (request.equals("LIST tables/") && lists.incrementAndGet() == 2) {
+            bucket.objects.put(table, damaged);
+          }
+        };
+    assertThat(restored(of(backUp()))).containsOnlyKeys("a");
   }
 
   @Test
@@ -117,8 +158,9 @@ class BackupTest extends WithFakeCluster {
     String incremental = backUp();
     nowMs.addAndGet(Duration.ofDays(1).toMillis());
     backUp();
-    assertThat(repository.manifests(Repository.BACKUPS))
-        .map(backup -> backup.getCheckpoints(0).getDigestAfterVersion())
+    assertThat(repository.names(Repository.BACKUPS))
+        .map(name ->
+            repository.manifest(name).orElseThrow().getCheckpoints(0).getDigestAfterVersion())
         .containsExactly(0L, 1L, 0L);
     assertThat(restored(of(incremental))).containsOnlyKeys("a", "b");
   }

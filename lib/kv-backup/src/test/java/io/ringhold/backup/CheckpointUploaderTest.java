@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
+import io.grpc.Context;
 import io.grpc.Server;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.StreamObserver;
@@ -23,9 +24,12 @@ import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.CyclicBarrier;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -33,6 +37,7 @@ import org.junit.jupiter.api.Test;
 class CheckpointUploaderTest {
   private final MemoryBucket bucket = new MemoryBucket();
   private final List<Server> servers = new ArrayList<>();
+  private final List<HeldCheckpoint> shards = new ArrayList<>();
   private final AtomicInteger reads = new AtomicInteger();
 
   /// Each file has one byte. A digest takes three calls, and is the id of its checkpoint.
@@ -72,25 +77,36 @@ class CheckpointUploaderTest {
 
   /// Each from a node of its own.
   private Manifest upload(ShardCheckpoint.Builder... checkpoints) throws Exception {
-    List<HeldCheckpoint> shards = new ArrayList<>();
+    shards.clear();
     for (var checkpoint : checkpoints) {
       var port = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
       servers.add(NettyServerBuilder.forAddress(port).addService(new Node()).build().start());
       String address = "127.0.0.1:" + servers.getLast().getPort();
-      shards.add(new HeldCheckpoint("", address, checkpoint.build(), Collections.emptyIterator()));
+      shards.add(
+          new HeldCheckpoint(
+              "",
+              address,
+              checkpoint.build(),
+              Collections.emptyIterator(),
+              Context.ROOT.withCancellation()));
     }
-    var manifest = Manifest.newBuilder();
+    var repository = new Repository(bucket, "k".repeat(32));
+    var manifest = Manifest.newBuilder().setId("20260101-000000-0000");
+    shards.forEach(shard -> manifest.addCheckpoints(shard.checkpoint()));
+    bucket.objects.put(Repository.RUNNING + manifest.getId(), new byte[0]);
+    var reuse = new TableReuse(repository);
+    reuse.chooseNames(manifest);
     var throttle = new BackupThrottle(new BackupRate.Fixed(0), () -> BackupThrottle.Served.NONE);
     try (var nodes = new AdminRpcClient(KvClientOptions.to(shards.getFirst().address()))) {
-      new CheckpointUploader(new Repository(bucket, "k".repeat(32)), throttle, _ -> {})
-          .run(nodes, shards, manifest);
+      new CheckpointUploader(repository, reuse, throttle, _ -> {})
+          .run(nodes, shards, manifest, _ -> {});
     }
     return manifest.build();
   }
 
   @Test
   void allNodesAreReadAtOnceAndNoTableTwice() throws Exception {
-    var together = new CyclicBarrier(2 * CheckpointUploader.FILES_PER_NODE);
+    var together = new CyclicBarrier(6);
     bucket.hook =
         request -> {
           if (request.startsWith("PUT")) {
@@ -103,6 +119,21 @@ class CheckpointUploaderTest {
     bucket.acceptAll();
     assertThat(upload(checkpoint(0, 1, 7), checkpoint(1, 4, 7)).getUploadedBytes()).isEqualTo(1);
     assertThat(reads).hasValue(7);
+  }
+
+  @Test
+  void aShardIsReleasedWhileAnotherIsStillCopied() throws Exception {
+    bucket.hook =
+        request -> {
+          if (request.startsWith("PUT") && request.endsWith(new UUID(0, 2).toString())) {
+            var released = new CountDownLatch(1);
+            shards.getFirst().scope().addListener(_ -> released.countDown(), Runnable::run);
+            assertThat(released.await(1, TimeUnit.MINUTES)).isTrue();
+            assertThat(shards.getLast().scope().isCancelled()).isFalse();
+          }
+        };
+    upload(checkpoint(0, 1), checkpoint(1, 2));
+    assertThat(shards).allMatch(shard -> shard.scope().isCancelled());
   }
 
   @Test
@@ -127,8 +158,14 @@ class CheckpointUploaderTest {
             .addCheckpoints(checkpoint(0, 1).setVersion(5))
             .addSources("b")
             .build();
-    assertThat(HeldCheckpoint.candidates(cluster.build(), checkpoint(0).getArc(), previous))
+    assertThat(
+            HeldCheckpoint.candidates(cluster.build(), checkpoint(0).getArc(), previous, Set.of()))
         .containsExactly("b", "c", "a");
+    assertThat(
+            HeldCheckpoint.candidates(
+                cluster.build(), checkpoint(0).getArc(), previous, Set.of(Map.entry(0, "b"))))
+        .as("after a failure")
+        .containsExactly("c", "a", "b");
     assertThat(
             List.of(
                 checkpoint(0, 1, 2), checkpoint(0, 2), checkpoint(0, 1).setDigestOnRequest(false)))

@@ -64,7 +64,7 @@ class ClockErrorTest extends WithFakeCluster {
     assertThat(restored(Replay.Moment.LATEST)).containsOnlyKeys("before", "a", "b", "short");
     try (var replay = replay(Replay.Moment.LATEST)) {
       assertThat(replay.keyspaces).containsKey("new");
-      assertThat(replay.lacksMisdatedWrites()).isFalse();
+      assertThat(replay.lacks()).isEmpty();
     }
   }
 
@@ -76,7 +76,7 @@ class ClockErrorTest extends WithFakeCluster {
     Replay.Moment last = at(repository.logEnd().orElseThrow());
     assertThat(restored(last)).containsOnlyKeys("before");
     try (var replay = replay(last)) {
-      assertThat(replay.lacksMisdatedWrites()).isTrue();
+      assertThat(replay.lacks()).singleElement().asString().contains("time of a shard was ahead");
     }
   }
 
@@ -168,8 +168,13 @@ class ClockErrorTest extends WithFakeCluster {
 
   @Test
   void theShipperReportsNoFutureTimeToTheAlert() throws Exception {
-    ship();
-    ship();
+    try (var follower =
+        new Follower(cluster.options(), repository, new BackupRate.Fixed(0), warnings::add)) {
+      for (int i = 0; i < 3; i++) {
+        follower.upload();
+        follower.ensureBackup(_ -> {});
+      }
+    }
     assertThat(cluster.archivedAtMs).isBetween(nowMs.get() - 100, nowMs.get());
   }
 }

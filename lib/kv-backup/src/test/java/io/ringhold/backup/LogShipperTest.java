@@ -76,7 +76,10 @@ class LogShipperTest extends WithFakeCluster {
     cluster.forgetHistory();
     ship();
     ship();
-    assertThat(warnings).singleElement().asString().contains("run kv backup create");
+    assertThat(warnings)
+        .singleElement()
+        .asString()
+        .contains("up to the next backup cannot be restored");
     assertThatThrownBy(() -> replay(Replay.Moment.LATEST)).hasMessageContaining("has a gap");
     backUp();
     put("b", "2");

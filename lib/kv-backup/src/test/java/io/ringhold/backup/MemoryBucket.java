@@ -1,11 +1,14 @@
 package io.ringhold.backup;
 
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /// A bucket that lets a test act before each request.
 final class MemoryBucket implements Bucket {
@@ -19,6 +22,10 @@ final class MemoryBucket implements Bucket {
   }
 
   final NavigableMap<String, byte[]> objects = new ConcurrentSkipListMap<>();
+
+  /// If above 0, lists give each table this size.
+  volatile long tableBytes;
+
   volatile Hook hook = _ -> {};
 
   /// Runs a step before the next request that begins like this.
@@ -37,6 +44,17 @@ final class MemoryBucket implements Bucket {
         request -> {
           if (request.startsWith(requests)) {
             throw new IOException("refused: " + request);
+          }
+        };
+  }
+
+  /// Refuses all requests after this many, as if the process had been killed.
+  void failAfter(int requests) {
+    var left = new AtomicInteger(requests);
+    hook =
+        _ -> {
+          if (left.getAndDecrement() <= 0) {
+            throw new IOException("killed");
           }
         };
   }
@@ -68,15 +86,31 @@ final class MemoryBucket implements Bucket {
   }
 
   @Override
-  public Optional<byte[]> get(String name) throws IOException {
-    before("GET " + name);
-    return Optional.ofNullable(objects.get(name));
+  public void put(String name, Content content) throws IOException {
+    var bytes = new ByteArrayOutputStream();
+    content.writeTo(bytes);
+    put(name, bytes.toByteArray());
   }
 
   @Override
-  public List<String> list(String folder) throws IOException {
+  public <T> Optional<T> get(String name, Reader<T> reader) throws IOException {
+    before("GET " + name);
+    return objects.get(name) instanceof byte[] content
+        ? Optional.of(reader.read(new ByteArrayInputStream(content)))
+        : Optional.empty();
+  }
+
+  /// Replacing an object's array changes its stamp. Changing the array itself does not, as with a
+  /// disk that rots.
+  @Override
+  public void forEach(String folder, Visitor visitor) throws IOException {
     before("LIST " + folder);
-    return objects.keySet().stream().filter(name -> name.startsWith(folder)).toList();
+    for (var object :
+        List.copyOf(objects.subMap(folder, folder + Character.MAX_VALUE).entrySet())) {
+      byte[] content = object.getValue();
+      long bytes = tableBytes > 0 && folder.equals(Repository.TABLES) ? tableBytes : content.length;
+      visitor.visit(new Stored(object.getKey(), bytes, "" + System.identityHashCode(content)));
+    }
   }
 
   @Override

@@ -3,6 +3,7 @@ package io.ringhold.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.protobuf.ByteString;
 import io.ringhold.api.backup.v1.Manifest;
 import io.ringhold.api.v1.Change;
 import java.nio.file.Files;
@@ -76,8 +77,47 @@ class ReplayTest extends WithFakeCluster {
             .build()
             .toByteArray());
     assertThatThrownBy(() -> replay(Replay.Moment.LATEST)).hasMessageContaining("differs");
+    assertThat(Inventory.of(repository).backups())
+        .map(Inventory.Entry::isSound)
+        .containsExactly(true, false);
     try (var scratches = Files.list(directory)) {
       assertThat(scratches).as("only the disk of the cluster").hasSize(1);
+    }
+  }
+
+  @Test
+  void anOlderBackupAndTheLogStandInForADamagedOneButNotForVerify() throws Exception {
+    String older = backUp();
+    put("a", "1");
+    ship();
+    backUp();
+    put("b", "2");
+    ship();
+    bucket.delete(bucket.list("tables/").getLast());
+    try (var replay = replay(Replay.Moment.LATEST)) {
+      assertThat(replay.backupId()).isEqualTo(older);
+    }
+    assertThat(restored(Replay.Moment.LATEST)).containsOnlyKeys("a", "b");
+    assertThatThrownBy(() -> verify(Replay.Moment.LATEST)).hasMessageContaining("missing");
+  }
+
+  @Test
+  void aBackupThatSharesTheTablesOfAMismatchIsInDoubtUntilTheyAreReplaced() throws Exception {
+    cluster.digestsOnRequest = true;
+    put("a", "1");
+    String first = backUp();
+    put("b", "2");
+    String incremental = backUp();
+    var wrong = repository.manifest(Repository.BACKUPS + first).orElseThrow().toBuilder();
+    repository.write(
+        Repository.BACKUPS + first, wrong.setDigests(0, ByteString.EMPTY).build().toByteArray());
+    assertThatThrownBy(() -> verify(of(first))).hasMessageContaining("differs");
+    try (var replay = Replay.verified(repository, of(incremental), directory, _ -> {})) {
+      assertThat(replay.lacks()).singleElement().asString().contains("may be wrong");
+    }
+    try (var replay = replay(of(backUp()))) {
+      assertThat(replay.backup.getCheckpoints(0).getDigestAfterVersion()).isZero();
+      assertThat(replay.lacks()).isEmpty();
     }
   }
 
@@ -110,7 +150,10 @@ class ReplayTest extends WithFakeCluster {
     try (var replay = replay(at(moment))) {
       assertThat(replay.keyspaces).containsOnlyKeys("default", "early", "unsaved");
       assertThat(replay.leftOut()).containsExactly("unsaved");
-      assertThat(replay.isIncomplete()).isFalse();
+      assertThat(replay.lacks())
+          .singleElement()
+          .asString()
+          .contains("AVAILABLE keyspaces: unsaved");
     }
   }
 

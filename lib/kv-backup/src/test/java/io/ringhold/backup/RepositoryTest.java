@@ -7,9 +7,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.security.MessageDigest;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Random;
 import java.util.UUID;
+import javax.crypto.Cipher;
+import javax.crypto.spec.GCMParameterSpec;
+import javax.crypto.spec.SecretKeySpec;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -58,10 +63,30 @@ class RepositoryTest {
   }
 
   @Test
-  void theSameContentIsEncryptedDifferentlyEachTime() {
+  void theSameContentIsEncryptedDifferentlyEachTime() throws IOException {
     var encryption = new Encryption(KEY);
     assertThat(encryption.encrypt("a", new byte[1]))
         .isNotEqualTo(encryption.encrypt("a", new byte[1]));
+  }
+
+  /// The JDK's own GCM is the reference, because it has written the objects of all releases.
+  @Test
+  void objectsOfAnySizeAreThoseOfPlainGcm(@TempDir Path directory) throws Exception {
+    var key =
+        new SecretKeySpec(MessageDigest.getInstance("SHA-256").digest(KEY.getBytes(UTF_8)), "AES");
+    for (int size :
+        List.of(0, 1, 15, 16, 17, (128 << 10) - 1, 128 << 10, (128 << 10) + 1, 300_007)) {
+      byte[] plain = new byte[size];
+      new Random(size).nextBytes(plain);
+      repository.write("a", out -> out.write(plain));
+      byte[] sealed = bucket.get("a").orElseThrow();
+      Cipher cipher = Cipher.getInstance("AES/GCM/NoPadding");
+      cipher.init(Cipher.DECRYPT_MODE, key, new GCMParameterSpec(128, sealed, 1, 12));
+      cipher.updateAAD("a".getBytes(UTF_8));
+      assertThat(cipher.doFinal(sealed, 13, sealed.length - 13)).isEqualTo(plain);
+      repository.download("a", directory.resolve("plain"));
+      assertThat(directory.resolve("plain")).hasBinaryContent(plain);
+    }
   }
 
   @Test

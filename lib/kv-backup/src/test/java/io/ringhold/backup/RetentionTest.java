@@ -37,7 +37,7 @@ class RetentionTest {
     backup(Repository.BACKUPS, 20, "shared");
     backup(Repository.RUNNING, 5, "abandoned");
     backup(Repository.RUNNING, nowMs.get(), "reused");
-    segments(20);
+    segments(21);
 
     bucket.put("tables/foreign.csv", new byte[0]);
     bucket.put("backups/.DS_Store", new byte[0]);
@@ -46,7 +46,7 @@ class RetentionTest {
         .containsExactlyInAnyOrder(
             "tables/" + id("shared"), "tables/" + id("reused"), "tables/foreign.csv");
     assertThat(bucket.list("running/")).containsExactly("running/" + id(nowMs.get()));
-    assertThat(repository.log()).map(SegmentName::newestAtMs).containsExactly(20L);
+    assertThat(repository.log()).map(SegmentName::newestAtMs).containsExactly(19L, 20L, 21L);
     assertThat(warnings).isEmpty();
   }
 
@@ -86,27 +86,58 @@ class RetentionTest {
   }
 
   @Test
-  void theWholeOldLogGoesHoweverLongItTakesAndKeepsNoBackupWaiting() throws Exception {
-    backup(Repository.BACKUPS, 1_000);
-    segments(200);
-    bucket.hook =
-        request -> {
-          if (request.startsWith("DELETE log/")) {
-            nowMs.addAndGet(60_000);
-          }
-        };
-    keep(1);
-    assertThat(repository.log()).isEmpty();
+  void theLastVerifiedBackupStaysWithoutItsLogUntilANewerOneIsVerified() throws Exception {
+    backup(Repository.BACKUPS, 10, "old");
+    backup(Repository.BACKUPS, 20, "new");
+    segments(20);
+    repository.mark(Findings.VERIFIED + id(10));
+    assertThat(keep(1)).isEmpty();
+    assertThat(warnings).singleElement().asString().contains(id(10) + " is kept");
+    assertThat(repository.log()).hasSize(2);
+    repository.mark(Findings.VERIFIED + id(20));
+    assertThat(keep(1)).containsExactly(id(10));
+    assertThat(bucket.objects.keySet()).noneMatch(name -> name.contains(id(10)));
+  }
 
-    segments(1);
-    bucket.once("DELETE log/", () -> assertThat(bucket.list("pruning/")).isEmpty());
+  @Test
+  void ofTwoPrunesNeitherReliesOnABackupThatTheOtherIsDeleting() throws Exception {
+    for (long atMs : List.of(10L, 20L)) {
+      backup(Repository.BACKUPS, atMs, "of " + atMs);
+      repository.mark(Findings.VERIFIED + id(atMs));
+    }
+    repository.mark(new PruneMarker(nowMs.get() - 1, id(20)).name());
+    assertThat(keep(1)).isEmpty();
+    nowMs.addAndGet(Duration.ofDays(1).toMillis());
+    assertThat(keep(1)).containsExactly(id(10));
+    assertThat(bucket.list("pruning/")).isEmpty();
+  }
+
+  @Test
+  void aBackupThatLacksAnObjectDoesNotCount() throws Exception {
+    backup(Repository.BACKUPS, 10, "old");
+    backup(Repository.BACKUPS, 20, "lost");
+    bucket.delete("tables/" + id("lost"));
+    assertThat(keep(1)).isEmpty();
+    assertThat(warnings).singleElement().asString().contains(id(20), id("lost"));
+  }
+
+  @Test
+  void aDamagedMarkerOfARunningBackupSparesAllTables() throws Exception {
+    backup(Repository.BACKUPS, 10, "perhaps reused");
+    backup(Repository.BACKUPS, 20);
+    bucket.put(
+        Repository.RUNNING + ObjectNames.newBackupId(repository.clock.instant()), new byte[9]);
+    assertThat(keep(1)).containsExactly(id(10));
+    assertThat(bucket.list("tables/")).hasSize(1);
+    nowMs.addAndGet(Duration.ofDays(2).toMillis());
     keep(1);
+    assertThat(bucket.list("tables/")).isEmpty();
   }
 
   @Test
   void manyDeletesAreUnderWayAtOnce() throws Exception {
     backup(Repository.BACKUPS, 1_000);
-    segments(32);
+    segments(33);
     var together = new CyclicBarrier(32);
     bucket.hook =
         request -> {
@@ -115,27 +146,18 @@ class RetentionTest {
           }
         };
     keep(1);
-    assertThat(repository.log()).isEmpty();
+    assertThat(repository.log()).hasSize(1);
   }
 
   @Test
-  void noTableIsDeletedAfterTheMarkersTimeAndTheRestIsReported() throws Exception {
-    backup(Repository.BACKUPS, 10, "a", "b", "c");
-    backup(Repository.BACKUPS, 20);
-    bucket.once("LIST tables/", () -> nowMs.addAndGet(Duration.ofMinutes(11).toMillis()));
-    keep(1);
-    assertThat(bucket.list("tables/")).hasSize(3);
-    assertThat(warnings).singleElement().asString().startsWith("3 objects");
-    keep(1);
-    assertThat(bucket.list("tables/")).isEmpty();
-  }
-
-  @Test
-  void aRefusedDeleteIsReportedAndLeavesNoMarker() throws Exception {
+  void aRefusedDeleteIsReportedAndTheNextRunFinishesIt() throws Exception {
     backup(Repository.BACKUPS, 10, "a");
     backup(Repository.BACKUPS, 20);
     bucket.refuse("DELETE tables/");
     assertThatThrownBy(() -> keep(1)).hasMessageContainingAll("are whole", "refused: DELETE");
+    bucket.acceptAll();
+    keep(1);
+    assertThat(bucket.list("tables/")).isEmpty();
     assertThat(bucket.list("pruning/")).isEmpty();
   }
 

@@ -13,7 +13,9 @@ import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class ShardRebuilderTest extends WithFakeCluster {
@@ -56,8 +58,30 @@ class ShardRebuilderTest extends WithFakeCluster {
       assertThat(Restore.run(replay, selection, client, _ -> {}, warnings::add)).isEqualTo(40);
     }
 
-    assertThat(inScratch).containsExactly(1L, 2L, 2L);
+    assertThat(inScratch).containsExactly(2L, 2L, 1L);
     assertThat(cluster.content("copy")).hasSize(40);
+  }
+
+  @Test
+  void eachOfManyLargeShardsIsDownloadedOnce() throws Exception {
+    String backup = backUpFiveLargeShards();
+    List<String> downloads = new CopyOnWriteArrayList<>();
+    bucket.hook =
+        request ->
+            Stream.of(request).filter(one -> one.startsWith("GET tables/")).forEach(downloads::add);
+    restore(of(backup), new Restore.Selection("default", "copy", "a", false), cluster);
+    assertThat(cluster.content("copy")).hasSize(40);
+    assertThat(downloads).as("all five have the same one table").hasSize(5);
+  }
+
+  @Test
+  void aMissingTableOfLargeShardsIsNoticedBeforeAnythingIsWritten() throws Exception {
+    String backup = backUpFiveLargeShards();
+    bucket.objects.keySet().removeIf(name -> name.startsWith("tables/"));
+    assertThatThrownBy(() ->
+            restore(of(backup), new Restore.Selection("default", "copy", "a", false), cluster))
+        .hasMessageContaining("is missing");
+    assertThat(cluster.keyspaces()).containsExactly("default");
   }
 
   @Test
@@ -88,10 +112,11 @@ class ShardRebuilderTest extends WithFakeCluster {
     return backup;
   }
 
-  /// As if the shard had just been split, and each of its files had a GiB.
+  /// As if the shard had just been split, and each of its files were larger than any disk.
   private void divide(String backup, Sharding shards) throws IOException {
     Manifest whole = Manifest.parseFrom(repository.read(Repository.BACKUPS + backup));
     Segment changes = Segment.parseFrom(repository.read(whole.getSegments(0)));
+    bucket.tableBytes = (1L << 50) + Encryption.OVERHEAD;
     var divided = whole.toBuilder().clearCheckpoints().clearDigests();
     var pages = changes.toBuilder().clearPages();
     for (int shard = 0; shard < shards.shards(); shard++) {
@@ -100,8 +125,8 @@ class ShardRebuilderTest extends WithFakeCluster {
       part.getArcBuilder().setShard(shard).setStart(arc.start()).setEnd(arc.end());
       for (var file : part.getFilesBuilderList()) {
         repository.write(
-            Repository.nameOf(backup, part.build(), file.setBytes(1 << 30).build()),
-            repository.read(Repository.nameOf(backup, whole.getCheckpoints(0), file.build())));
+            ObjectNames.of(backup, part.build(), file.setBytes(1L << 50).build()),
+            repository.read(ObjectNames.of(backup, whole.getCheckpoints(0), file.build())));
       }
       divided.addCheckpoints(part).addDigests(whole.getDigests(0));
       pages.addPages(changes.getPages(0).toBuilder().setArc(part.getArc()));

@@ -76,6 +76,10 @@ abstract class WithFakeCluster {
     return Replay.of(repository, moment, directory, _ -> {});
   }
 
+  void verify(Replay.Moment moment) throws IOException {
+    Replay.verified(repository, moment, directory, _ -> {}).close();
+  }
+
   void restore(Replay.Moment moment, Restore.Selection selection, FakeCluster into)
       throws Exception {
     restore(moment, selection, into, _ -> {});

@@ -226,7 +226,7 @@ class BackupIT extends WithUsers {
         .containsExactly("fragile");
     assertThat(Retention.keep(other, 1, Duration.ZERO, Assertions::fail)).doesNotContain(complete);
     try (var replay = Replay.of(other, Replay.Moment.LATEST, clusters.directory(), _ -> {})) {
-      assertThat(replay.isIncomplete()).isTrue();
+      assertThat(replay.lacks()).singleElement().asString().contains("fragile");
     }
   }
 
@@ -451,6 +451,41 @@ class BackupIT extends WithUsers {
   }
 
   @Test
+  void aMomentBetweenTwoUploadsHasItsUsersAndKeyspaces() throws Exception {
+    start(1, Timeouts.HALF);
+    try (var client = admin();
+        var repository =
+            new Repository(Bucket.at(clusters.directory().toString(), Map.of()), KEY)) {
+      KvAdmin admin = client.admin();
+      change(admin.access(), epoch -> admin.access().setUser("leaver", List.of(), epoch));
+      backUp(client, repository);
+      ship(client, repository);
+      change(admin.access(), epoch -> admin.access().dropUser("leaver", epoch));
+      change(admin.access(), epoch -> admin.access().setUser("guest", List.of(), epoch));
+      EpochRetry.change(
+          admin, epoch -> admin.createKeyspace("brief", Keyspace.Limits.UNCHANGED, epoch));
+      client.put("brief", bytes("a"), bytes("1"), Condition.NONE);
+      Instant moment = Instant.now();
+      await().until(() -> System.currentTimeMillis() > moment.toEpochMilli());
+      EpochRetry.change(admin, epoch -> admin.dropKeyspace("brief", epoch));
+      change(admin.access(), epoch -> admin.access().dropUser("guest", epoch));
+      ship(client, repository);
+
+      try (var replay =
+          Replay.of(repository, new Replay.Moment(null, moment), clusters.directory(), _ -> {})) {
+        Restore.run(
+            replay, new Restore.Selection(null, null, "", true), client, _ -> {}, Assertions::fail);
+        assertThat(replay.lacks()).isEmpty();
+      }
+      assertThat(admin.access().list().users())
+          .map(user -> user.name())
+          .contains("guest")
+          .doesNotContain("leaver");
+      assertThat(state(client, "brief")).containsOnlyKeys("a");
+    }
+  }
+
+  @Test
   void aBackupThatDiffersFromItsReplicaIsCaught() throws Exception {
     start(Defect.WRONG_BACKUP_DIGEST, Timeouts.HALF);
     try (var client = admin();
@@ -459,12 +494,10 @@ class BackupIT extends WithUsers {
       Mark mark = backUp(client, repository);
       assertThatThrownBy(() -> restore(repository, mark.moment(), Restore.Selection.ALL, client))
           .hasMessageContaining("differs from the replica");
-      // The digests of later backups have only what is new.
+      // The digest of the next backup covers all keys again, and not only what is new.
       var all = new Restore.Selection(null, null, "", true);
-      restore(repository, backUp(client, repository).moment(), all, client);
-      client.put("", bytes("new"), bytes(1), Condition.NONE);
-      Mark later = backUp(client, repository);
-      assertThatThrownBy(() -> restore(repository, later.moment(), all, client))
+      Mark next = backUp(client, repository);
+      assertThatThrownBy(() -> restore(repository, next.moment(), all, client))
           .hasMessageContaining("differs from the replica");
     }
   }
@@ -505,7 +538,7 @@ class BackupIT extends WithUsers {
             .hasMessageContaining("is damaged");
         Files.delete(table);
         assertThatThrownBy(() -> restore(repository, Replay.Moment.LATEST, copy, client))
-            .hasMessageContaining("is missing");
+            .hasMessageContaining("missing");
         assertThat(state(client, "copy")).isEqualTo(state(client, ""));
         restore(repository, backUp(client, repository).moment(), copy, client);
         theLogHasNoGapAfterFailedUploads(s3, repository, client);
