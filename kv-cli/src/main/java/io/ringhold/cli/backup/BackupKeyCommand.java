@@ -1,8 +1,8 @@
 package io.ringhold.cli.backup;
 
-import io.ringhold.tooling.console.Failure;
 import io.ringhold.tooling.console.Console;
 import io.ringhold.tooling.console.ExitCode;
+import io.ringhold.tooling.console.Failure;
 import io.ringhold.tooling.console.JsonOption;
 import io.ringhold.tooling.console.Utf8;
 import io.ringhold.tooling.json.Json;

@@ -104,7 +104,8 @@ public final class Backup implements AvailableCopy.Target {
     var available = new AvailableCopy(nodes, manifest, this, progress);
     available.scan(first);
     var reuse = new TableReuse(repository);
-    List<HeldCheckpoint> shards = fixMoment(first, reuse, isLastAttempt);
+    List<HeldCheckpoint> shards = fixMoment(first, reuse, available, isLastAttempt);
+    available.finish();
     reuse.chooseNames(manifest);
     unfinished.protect(manifest.build());
     reuse.requireHolders();
@@ -122,7 +123,7 @@ public final class Backup implements AvailableCopy.Target {
 
   /// Opens a checkpoint of each shard, and stores what brings them all to one moment.
   private List<HeldCheckpoint> fixMoment(
-      ClusterResponse first, TableReuse reuse, boolean isLastAttempt)
+      ClusterResponse first, TableReuse reuse, AvailableCopy available, boolean isLastAttempt)
       throws IOException, InterruptedException {
     Manifest previous = reuse.previous();
     long nowMs = repository.clock.millis();
@@ -136,6 +137,7 @@ public final class Backup implements AvailableCopy.Target {
             nodes, RECORD.plus(RECORD_PER_SHARD.multipliedBy(cluster.getShardsCount())).toMillis());
     List<HeldCheckpoint> shards = new ArrayList<>();
     for (HistoryPage start : history.read(0).getPagesList()) {
+      available.catchUp();
       var shard =
           HeldCheckpoint.open(
               nodes, cluster, start.getArc(), previous, digestsAll, unfinished.failedSources);

@@ -75,7 +75,10 @@ public final class Follower implements AutoCloseable {
         base instanceof LogBase known
             ? known.problem(log.unbrokenFromMs())
             : "the repository has yet to be checked";
-    return problem != null && backupFailure instanceof String failure
+    if (problem == null) {
+      return log.problem();
+    }
+    return backupFailure instanceof String failure
         ? problem + ", and the new backup has failed: " + failure
         : problem;
   }

@@ -32,18 +32,23 @@ public final class LogShipper implements AutoCloseable {
   private final String clusterId;
   private final String writer = HexFormat.of().toHexDigits(ThreadLocalRandom.current().nextInt());
 
-  /// The reader of the cluster's changes. It is null until the log has a segment to continue.
-  private @Nullable HistoryReader reader;
+  /// Where the next segment begins. It is null until the log has a segment to continue.
+  private @Nullable Position position;
 
   private SegmentName last = new SegmentName(0, 0, 0, writer);
   private long notedMs;
   private long epoch = 1;
-  private long unbrokenFromMs;
 
   /// @param until the repository has all changes up to this time
   /// @param more whether more changes are waiting, so that the next call should follow at once
   /// @param unbrokenFromMs the log continues each backup that was taken at this time or later
-  public record Shipped(Instant until, long changes, boolean more, long unbrokenFromMs) {}
+  /// @param problem why changes of an AVAILABLE keyspace are not saved, or null
+  public record Shipped(
+      Instant until, long changes, boolean more, long unbrokenFromMs, @Nullable String problem) {}
+
+  private record Position(HistoryReader strong, AvailableLog available, long unbrokenFromMs) {}
+
+  private record Read(Segment.Builder segment, AvailableLog.Read available) {}
 
   /// Creates a shipper that continues after the last undamaged segment. Without a log it begins at
   /// the last backup, finished or not, or else at the present.
@@ -68,10 +73,9 @@ public final class LogShipper implements AutoCloseable {
     for (SegmentName name : log.reversed()) {
       last = log.getLast();
       if (repository.segmentIfWhole(name).orElse(null) instanceof Segment whole) {
-        continueAfter(whole);
         // A log of 0.3.0 or before does not say whether it has a gap.
-        unbrokenFromMs =
-            whole.getUnbrokenFromMs() > 0 ? whole.getUnbrokenFromMs() : name.newestAtMs();
+        continueAfter(
+            whole, whole.getUnbrokenFromMs() > 0 ? whole.getUnbrokenFromMs() : name.newestAtMs());
         return;
       }
     }
@@ -84,19 +88,19 @@ public final class LogShipper implements AutoCloseable {
 
   /// @param restorableUntilMs the last moment that can be restored, for a metric of the nodes
   Shipped ship(long restorableUntilMs) throws IOException, InterruptedException {
-    Segment.Builder read = read(restorableUntilMs).setEndIsNoted(notedMs > 0);
-    addCatalogs(read);
-    Segment segment = read.build();
+    ClusterResponse cluster = nodes.cluster();
+    Read read = read(cluster, restorableUntilMs);
+    addCatalogs(read.segment(), cluster);
+    Segment segment = read.segment().setEndIsNoted(notedMs > 0).build();
     var name =
         new SegmentName(
-            Math.max(last.newestAtMs(), HistoryReader.newestAtMs(segment)),
+            Math.max(last.newestAtMs(), newestAtMs(segment)),
             last.number() + 1,
             HistoryReader.completeAtMs(segment),
             writer);
     repository.claimFor(clusterId);
     repository.write(name.toString(), segment.toByteArray());
-    continueAfter(segment);
-    unbrokenFromMs = segment.getUnbrokenFromMs();
+    continueAfter(segment, segment.getUnbrokenFromMs());
     last = name;
     long untilMs = name.completeAtMs() - 1;
     if (untilMs > notedMs) { // not while a lost end is shipped again
@@ -106,14 +110,20 @@ public final class LogShipper implements AutoCloseable {
     return new Shipped(
         Instant.ofEpochMilli(untilMs),
         segment.getPagesList().stream().mapToLong(HistoryPage::getChangesCount).sum(),
-        HistoryReader.hasMore(segment),
-        unbrokenFromMs);
+        HistoryReader.hasMore(segment) || read.available().more(),
+        segment.getUnbrokenFromMs(),
+        read.available().problem());
   }
 
-  private void addCatalogs(Segment.Builder segment) throws IOException, InterruptedException {
-    ClusterResponse cluster = nodes.cluster();
+  private static long newestAtMs(Segment segment) {
+    return Math.max(HistoryReader.newestAtMs(segment), AvailableLog.newestAtMs(segment));
+  }
+
+  private void addCatalogs(Segment.Builder segment, ClusterResponse before)
+      throws IOException, InterruptedException {
     var request = AccessRequest.newBuilder().setCatalogsFromEpoch(epoch).build();
     AccessResponse access = nodes.ask(admin -> admin.access(request));
+    ClusterResponse cluster = access.getEpoch() == before.getEpoch() ? before : nodes.cluster();
     segment
         .addAllKeyspaces(cluster.getKeyspacesList())
         .setKeyspacesAtMs(repository.clock.millis())
@@ -126,33 +136,45 @@ public final class LogShipper implements AutoCloseable {
                     segment.build(), access.getRolesList(), access.getUsersList())));
   }
 
-  private void continueAfter(Segment segment) {
-    reader = new HistoryReader(nodes, 0);
-    reader.continueAfter(segment);
+  private void continueAfter(Segment segment, long unbrokenFromMs) {
+    position = atPresent(unbrokenFromMs);
+    position.strong().continueAfter(segment);
+    position.available().continueAfter(segment);
     epoch = Math.max(1, segment.getEpoch());
   }
 
-  private Segment.Builder read(long restorableUntilMs) throws IOException, InterruptedException {
-    if (reader != null && readOn(reader, restorableUntilMs) instanceof Segment.Builder next) {
-      return next.setUnbrokenFromMs(unbrokenFromMs);
+  private Position after(Manifest backup) {
+    Position after = atPresent(backup.getTakenAtMs());
+    backup
+        .getCheckpointsList()
+        .forEach(shard -> after.strong().continueAfter(shard.getArc(), shard.getVersion()));
+    after.available().continueAfter(backup);
+    return after;
+  }
+
+  private Position atPresent(long unbrokenFromMs) {
+    return new Position(
+        new HistoryReader(nodes, 0), new AvailableLog(nodes, repository), unbrokenFromMs);
+  }
+
+  private Read read(ClusterResponse cluster, long restorableUntilMs)
+      throws IOException, InterruptedException {
+    if (position != null && readOn(position, cluster, restorableUntilMs) instanceof Read next) {
+      return next;
     }
-    boolean hasGap = reader != null;
+    boolean hasGap = position != null;
     // Read this position before listing the backups: a backup that has no checkpoints by then
     // stores all changes up to this position itself.
-    Segment.Builder now = new HistoryReader(nodes, 0).read(restorableUntilMs);
+    Read now = read(atPresent(0), cluster, restorableUntilMs);
     for (Manifest backup : backupsAfterTheLog()) {
-      var fromBackup = new HistoryReader(nodes, 0);
-      backup
-          .getCheckpointsList()
-          .forEach(shard -> fromBackup.continueAfter(shard.getArc(), shard.getVersion()));
-      if (readOn(fromBackup, restorableUntilMs) instanceof Segment.Builder next) {
+      if (readOn(after(backup), cluster, restorableUntilMs) instanceof Read next) {
         if (hasGap) {
           warnings.accept(
               GAP
                   + "It continues from backup %s. The moments in the gap cannot be restored"
                       .formatted(backup.getId()));
         }
-        return next.setUnbrokenFromMs(backup.getTakenAtMs());
+        return next;
       }
       hasGap = true;
     }
@@ -160,17 +182,30 @@ public final class LogShipper implements AutoCloseable {
       warnings.accept(
           GAP + "It continues from now. The moments up to the next backup cannot be restored");
     }
-    return now.setUnbrokenFromMs(HistoryReader.newestAtMs(now.build()));
+    return now;
   }
 
   /// Reads the next segment, or returns null if the cluster no longer has its changes.
-  private static Segment.@Nullable Builder readOn(HistoryReader from, long restorableUntilMs)
+  private static @Nullable Read readOn(
+      Position from, ClusterResponse cluster, long restorableUntilMs)
       throws IOException, InterruptedException {
     try {
-      return from.read(restorableUntilMs);
+      return read(from, cluster, restorableUntilMs);
     } catch (AdminRpcClient.HistoryGone _) {
       return null;
     }
+  }
+
+  /// The AVAILABLE keyspaces come first, so that the end of the segment includes what is read of
+  /// them.
+  private static Read read(Position from, ClusterResponse cluster, long restorableUntilMs)
+      throws IOException, InterruptedException {
+    AvailableLog.Read available = from.available().read(cluster);
+    Segment.Builder segment =
+        from.strong().read(restorableUntilMs).setAvailable(available.changes());
+    boolean beginsHere = from.unbrokenFromMs() == 0 || available.hasGap();
+    segment.setUnbrokenFromMs(beginsHere ? newestAtMs(segment.build()) : from.unbrokenFromMs());
+    return new Read(segment, available);
   }
 
   /// Returns the last complete backup and the running backups that have checkpoints, oldest first,

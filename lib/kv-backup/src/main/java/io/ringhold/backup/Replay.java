@@ -238,6 +238,21 @@ public final class Replay implements AutoCloseable {
           "backup %s and its log lack these AVAILABLE keyspaces: %s. If another backup has one, restore it with --backup OTHER --keyspace NAME"
               .formatted(backupId(), String.join(", ", leftOut())));
     }
+    for (Keyspace keyspace : keyspaces.values()) {
+      if (selection.has(keyspace)
+          && keyspace.hasAvailable()
+          && available.has(keyspace)
+          && !available.isComplete(keyspace)) {
+        long completeAtMs = available.completeAtMs(keyspace);
+        lacks.add(
+            "the AVAILABLE keyspace %s may lack writes%s, because the repository does not have them"
+                .formatted(
+                    keyspace.getName(),
+                    completeAtMs == 0
+                        ? ""
+                        : " from " + Instant.ofEpochMilli(completeAtMs) + " on"));
+      }
+    }
     if (lacksMisdatedWrites) {
       lacks.add(
           "the time of a shard was ahead, so writes from before %s may have a later time, and are left out. To get all writes, leave out --to"
@@ -340,6 +355,7 @@ public final class Replay implements AutoCloseable {
           shard.take(segment, point.untilMs());
         }
         catalog.take(segment);
+        available.take(segment);
       }
     }
     if (!hasReachedRestorePoint()) {

@@ -140,6 +140,7 @@ class ReplayTest extends WithFakeCluster {
     backUp();
     cluster.drop("dropped");
     cluster.create(FakeCluster.available("unsaved"));
+    nowMs.addAndGet(61_000);
     ship();
     cluster.create(FakeCluster.named("early"));
     cluster.write("early", "a", "1");

@@ -218,7 +218,7 @@ class BackupIT extends WithUsers {
                 "fragile",
                 Keyspace.Limits.UNCHANGED,
                 Keyspace.Policy.SIBLINGS,
-                new Keyspace.Quorums(3, 3, 3),
+                new Keyspace.Quorums(3, 3, 1),
                 epoch));
 
     var impatient = client.options().withDeadline(Duration.ofSeconds(4));
