@@ -25,6 +25,7 @@ public final class BackupCommand {
         .addSubcommand(new BackupCreateCommand(console))
         .addSubcommand(new BackupFollowCommand(console))
         .addSubcommand(new BackupListCommand(console))
+        .addSubcommand(new BackupLogCommand(console))
         .addSubcommand(new BackupVerifyCommand(console))
         .addSubcommand(new BackupRestoreCommand(console))
         .addSubcommand(new BackupDeleteCommand(console))
