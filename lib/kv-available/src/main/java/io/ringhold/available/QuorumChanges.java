@@ -131,8 +131,8 @@ final class QuorumChanges {
 
   /// Whether these replicas include one of any W. R plays no part, as R + W may be at most N.
   private boolean meetsEachWrite(Map<Actor, ?> answers) {
-    int needed = Math.max(1, group.set().to().size() - quorums.w() + 1);
-    return group.set().isQuorum(answers.keySet(), needed);
+    int needed = Math.min(quorums.n() - quorums.w() + 1, group.set().to().size());
+    return !answers.isEmpty() && group.set().isQuorum(answers.keySet(), needed);
   }
 
   private static Map<Actor, Mark> marksOf(Map<Actor, Reply.Changes> lists) {
