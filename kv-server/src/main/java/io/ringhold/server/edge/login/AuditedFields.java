@@ -20,8 +20,7 @@ final class AuditedFields {
       ReadHistoryRequest archived_at_ms keyspace_id ranges
       ReadHistoryRequest.Range start end
       ReadAvailableChangesRequest keyspace_id shard position all_keys
-      AvailablePosition read pass next_key pass_began_at_ms complete_at_ms
-      AvailablePosition.Mark store_id incarnation sequence at_ms
+      AvailablePosition next_key complete_at_ms
       OpenBackupRequest cluster_id arc digest_on_request
       DigestBackupRequest checkpoint after_version
       ReadBackupFileRequest checkpoint file

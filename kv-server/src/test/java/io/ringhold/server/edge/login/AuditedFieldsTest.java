@@ -61,6 +61,11 @@ class AuditedFieldsTest {
             "AddPasswordRequest.sha256",
             "RestoreValueRequest.value",
             "UploadShardRequest.piece",
+            "AvailablePosition.pass_began_at_ms", // These five would only make the log larger.
+            "AvailablePosition.Mark.store_id",
+            "AvailablePosition.Mark.incarnation",
+            "AvailablePosition.Mark.sequence",
+            "AvailablePosition.Mark.at_ms",
             "Available.Shard.nodes", // Only responses have these two.
             "Available.Shard.changing");
   }
