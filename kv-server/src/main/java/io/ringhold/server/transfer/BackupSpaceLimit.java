@@ -29,6 +29,10 @@ public final class BackupSpaceLimit {
   /// With this much space above a threshold, the disk does not reach it between two polls.
   private static final long HEADROOM_BYTES = 1L << 30;
 
+  /// Backups that keep little need less headroom, so that they can run on a nearly full disk: this
+  /// multiple of what they keep. It leaves time to react while a compaction writes at full speed.
+  private static final int HEADROOM_FACTOR = 4;
+
   /// The backup of one replica.
   public interface Backup {
     /// Returns the disk space that would be freed without this backup.
@@ -121,7 +125,8 @@ public final class BackupSpaceLimit {
 
   /// Whether the space that is left above a threshold is too little for backups that keep so much.
   private static boolean isTooNear(long leftBytes, long keptBytes) {
-    return keptBytes > PINNED_BYTES_ALLOWED && leftBytes < Math.min(keptBytes, HEADROOM_BYTES);
+    return keptBytes > PINNED_BYTES_ALLOWED
+        && leftBytes < Math.min(HEADROOM_FACTOR * keptBytes, HEADROOM_BYTES);
   }
 
   private void end(Open open, CopySpace.Room room) {

@@ -28,14 +28,14 @@ class BackupSpaceLimitTest {
           case                                       | free | reserve | pinned | dead | ends
           there is much room                         | 1280 |     256 | 900000 |    0 | false
           writes would soon be refused               | 1279 |     256 | 900000 |    0 | true
-          it keeps less than is left                 |  356 |     256 |    100 |    0 | false
-          it keeps more than is left                 |  355 |     256 |    100 |    0 | true
-          writes are refused because of it           |  200 |     256 |     56 |    0 | true
-          writes would be refused without it         |  200 |     256 |     55 |    0 | false
+          it keeps a quarter of what is left         |  656 |     256 |    100 |    0 | false
+          it keeps more than a quarter               |  655 |     256 |    100 |    0 | true
+          writes are refused because of it           |  400 |     456 |     56 |    0 | true
+          writes would be refused without it         |  400 |     456 |     55 |    0 | false
           deleted data cannot be freed because of it |  200 |     256 |      0 |   56 | true
           there is no room to free its dead data     |    5 |     256 |      0 |  100 | false
-          the disk would fill, far below the reserve |  163 |    9000 |    100 |    0 | true
-          the disk would fill, without a reserve     |  163 |       0 |    100 |    0 | true
+          the disk would fill, far below the reserve |  463 |    9000 |    100 |    0 | true
+          the disk would fill, without a reserve     |  463 |       0 |    100 |    0 | true
           it keeps next to nothing at the reserve    |  256 |     256 |     16 |    0 | false
           it keeps next to nothing on a full disk    |    0 |     256 |     16 |    0 | false
           """)
@@ -50,7 +50,7 @@ class BackupSpaceLimitTest {
 
   @Test
   void theLargestEndsFirstAndTheOthersGoOnIfThatIsEnough() {
-    free = 300;
+    free = 500;
     open(0, 100, 0);
     open(1, 200, 0);
     open(2, 0, 0);
@@ -61,29 +61,29 @@ class BackupSpaceLimitTest {
         .contains(
             "shard 1 was ended",
             "kept 200 MiB",
-            "300 MiB free",
+            "500 MiB free",
             "No data is lost",
             "enlarge the disk");
   }
 
   @Test
   void manySmallOnesAddUp() {
-    free = 256;
+    free = 456;
     for (int shard = 0; shard < 10; shard++) {
       open(shard, 10, 0);
     }
     limit.poll();
-    assertThat(ended).hasSize(5);
+    assertThat(ended).hasSize(4);
   }
 
   @Test
   void aTableOfTwoBackupsCountsOnceAndIsFreedOnlyByBoth() {
-    free = 356;
+    free = 656;
     open(0, 100, 0);
     open(0, 100, 0);
     limit.poll();
     assertThat(ended).isEmpty();
-    free = 355;
+    free = 655;
     limit.poll();
     assertThat(ended).hasSize(2);
   }
