@@ -29,6 +29,10 @@ final class AvailableLog {
 
   private static final Duration READING_MAX = Duration.ofSeconds(2);
 
+  /// The limit until each shard has had one turn, which takes long with many keyspaces or a slow
+  /// node.
+  private static final Duration FIRST_TURNS_MAX = Duration.ofSeconds(10);
+
   /// The limit while STRONG changes wait. A shard forgets those, whereas changed keys can wait.
   private static final Duration READING_MAX_IF_BEHIND = Duration.ofMillis(100);
 
@@ -42,7 +46,7 @@ final class AvailableLog {
   /// a keyspace is new. Before that, the backup that the log needs anyway copies its keys.
   private IntFunction<ScanPart> unknown = ScanPartReader::gap;
 
-  private Duration readingMax = READING_MAX;
+  private boolean isStrongBehind;
 
   /// @param more whether more changes are waiting, so that the next call should follow at once
   /// @param hasGap whether a keyspace goes on from the present, so that it needs a new backup
@@ -59,7 +63,7 @@ final class AvailableLog {
     for (ScanPart part : segment.getAvailable().getPartsList()) {
       last.put(part.getKeyspaceId(), part.toBuilder().clearEntries().build());
     }
-    readingMax = HistoryReader.hasMore(segment) ? READING_MAX_IF_BEHIND : READING_MAX;
+    isStrongBehind = HistoryReader.hasMore(segment);
   }
 
   void continueAfter(Manifest backup) {
@@ -142,7 +146,7 @@ final class AvailableLog {
       // A limit may end the reading before each shard has had its turn.
       shards.sort(Comparator.comparingLong(Shard::completeAtMs));
       Queue<Shard> turns = new ArrayDeque<>(shards);
-      while (turns.poll() instanceof Shard shard) {
+      for (int taken = 1; turns.poll() instanceof Shard shard; taken++) {
         Keyspace keyspace = shard.keyspace();
         switch (shard.reader().read(shard.number())) {
           case MORE -> turns.add(shard);
@@ -158,7 +162,9 @@ final class AvailableLog {
           more = !turns.isEmpty();
           return;
         }
-        if (clock.millis() - beganAtMs >= readingMax.toMillis()) {
+        Duration limit = taken < shards.size() ? FIRST_TURNS_MAX : READING_MAX;
+        if (clock.millis() - beganAtMs
+            >= (isStrongBehind ? READING_MAX_IF_BEHIND : limit).toMillis()) {
           // Idle shards that have had no turn are no reason to hurry, or follow would never pause.
           more = turns.stream().anyMatch(Shard::isInPass);
           return;

@@ -241,6 +241,15 @@ class AvailableLogTest extends WithAvailableLog {
   }
 
   @Test
+  void aSlowCallDoesNotKeepTheOtherShardsFromTheirTurn() throws Exception {
+    var follower = followerAfter(copy());
+    List.of("a", "b").forEach(key -> node.write(key, "1"));
+    node.beforeCall = () -> nowMs.addAndGet(3_000);
+
+    assertThat(follow(follower).changes().getParts(0).getEntriesCount()).isEqualTo(2);
+  }
+
+  @Test
   void whileStrongChangesWaitItReadsOnlyBriefly() throws Exception {
     var follower = followerAfter(copy());
     follow(follower);
