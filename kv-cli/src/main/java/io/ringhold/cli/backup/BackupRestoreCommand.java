@@ -13,6 +13,7 @@ import io.ringhold.tooling.console.Console;
 import io.ringhold.tooling.console.ExitCode;
 import io.ringhold.tooling.console.Failure;
 import io.ringhold.tooling.console.Units;
+import io.ringhold.tooling.console.Utf8;
 import io.ringhold.tooling.json.Json;
 import java.io.IOException;
 import java.util.List;
@@ -196,12 +197,21 @@ final class BackupRestoreCommand extends ClientCommand {
       console.say(
           "kv: some keys are not taken back, because their transactions also wrote keys that stay: outside of --keyspace and --prefix, changed since, or leased. Widen the selection, or add --split-transactions");
     }
+    List<RestoreEffects.Key> split = effects.first(Effect.SPLIT);
+    if (!split.isEmpty()) {
+      console.say(
+          "kv: keys of transactions were written while the undo ran, and stay. But %s other keys of these transactions were taken back, so check them. The first is '%s' in keyspace %s"
+              .formatted(
+                  Units.count(effects.count(Effect.SPLIT)),
+                  Utf8.visible(split.getFirst().key().array()),
+                  split.getFirst().keyspace()));
+    }
     if (isMissingOnly && effects.writes() == 0 && !moment.hasTo() && moment.backup() == null) {
       console.say(
           "kv: %s is the last moment in the repository, and may be after the mistake. Choose an earlier one with --to; kv backup log shows when keys were deleted"
               .formatted(replay.at()));
     }
-    return keepsTransactions || !leftOut.isEmpty()
+    return keepsTransactions || !split.isEmpty() || !leftOut.isEmpty()
         ? BackupExitCodes.of(console).incomplete()
         : ExitCode.OK;
   }

@@ -66,6 +66,7 @@ final class EffectsForm {
       case CHANGED_SINCE -> "leave %s that changed since:";
       case LEASED -> "leave %s with a lease:";
       case TRANSACTION -> "leave %s whose transaction cannot be taken back whole:";
+      case SPLIT -> "take back %s without the rest of their transaction:";
     };
   }
 

@@ -51,6 +51,9 @@ final class ConditionalWriter {
   /// The version of the first change of a planned key that the plan does not know.
   private final ScratchTable firstChanges;
 
+  /// The rows that were written, if the plan has transactions.
+  private final ScratchTable written;
+
   ConditionalWriter(
       Replay replay,
       WritePlan plan,
@@ -66,6 +69,7 @@ final class ConditionalWriter {
     clock = replay.repository.clock;
     effects = plan.effects.withoutWrites();
     firstChanges = new ScratchTable(replay.scratch);
+    written = new ScratchTable(replay.scratch);
   }
 
   /// Returns what has become of the keys.
@@ -81,7 +85,18 @@ final class ConditionalWriter {
         }
       }
     }
+    plan.targets.keySet().forEach(this::countSplit);
     return effects;
+  }
+
+  private void countSplit(String keyspace) {
+    try (Cursor cursor = written.scan(WritePlan.rowOf(keyspace, Bytes.EMPTY))) {
+      while (cursor.next()) {
+        if (plan.transactions.keeps(cursor.key())) {
+          effects.add(Effect.SPLIT, keyspace, WritePlan.keyOf(keyspace, cursor.key()));
+        }
+      }
+    }
   }
 
   private static List<Write> next(Keyspace target, Cursor cursor) {
@@ -97,12 +112,12 @@ final class ConditionalWriter {
     return write.key().length() + write.wanted().value().length();
   }
 
-  private void write(Keyspace target, List<Write> round) throws IOException, InterruptedException {
+  private void write(Keyspace target, List<Write> planned) throws IOException, InterruptedException {
     String keyspace = target.getName();
     if (catalog.keyspace(keyspace).getId() != target.getId()) {
       throw new IOException("keyspace %s was dropped meanwhile".formatted(keyspace));
     }
-    changes.catchUp(this::note);
+    List<Write> round = withoutChanged(keyspace, planned);
     Map<Bytes, Applied> applied = new ConcurrentHashMap<>();
     var failure = new AtomicReference<@Nullable Throwable>();
     Sharding sharding = client.clusterMap().sharding();
@@ -113,9 +128,7 @@ final class ConditionalWriter {
             batch -> store(keyspace, batch, applied),
             e -> failure.compareAndSet(null, e))) {
       for (Write write : round) {
-        if (firstChange(keyspace, write) == Long.MAX_VALUE) {
-          var _ = writer.add(sharding.shardOf(write.key().array()), write, bytes(write));
-        }
+        var _ = writer.add(sharding.shardOf(write.key().array()), write, bytes(write));
       }
       writer.finish();
     }
@@ -128,6 +141,39 @@ final class ConditionalWriter {
     }
     if (failure.get() instanceof Throwable e) {
       throw KeyspaceWriter.unchecked(e);
+    }
+  }
+
+  /// Counts the writes that later changes have outdated, and returns the others.
+  private List<Write> withoutChanged(String keyspace, List<Write> planned)
+      throws IOException, InterruptedException {
+    changes.catchUp(this::note);
+    List<Write> unchanged = new ArrayList<>();
+    for (Write write : planned) {
+      if (firstChange(keyspace, write) == Long.MAX_VALUE) {
+        unchanged.add(write);
+      } else {
+        count(Effect.CHANGED_SINCE, keyspace, write);
+      }
+    }
+    List<Write> due = new ArrayList<>();
+    for (Write write : unchanged) {
+      if (plan.transactions.keeps(WritePlan.rowOf(keyspace, write.key()))) {
+        count(Effect.TRANSACTION, keyspace, write);
+      } else {
+        due.add(write);
+      }
+    }
+    return due;
+  }
+
+  private void count(Effect effect, String keyspace, Write write) {
+    effects.add(effect, keyspace, write.key());
+    Bytes row = WritePlan.rowOf(keyspace, write.key());
+    if (effect == Effect.CHANGED_SINCE) {
+      plan.transactions.keep(row);
+    } else if (effect.writes() && !plan.transactions.isEmpty()) {
+      written.add(row);
     }
   }
 
@@ -158,7 +204,7 @@ final class ConditionalWriter {
           effect = done;
         }
       }
-      effects.add(effect, keyspace, write.key());
+      count(effect, keyspace, write);
     }
   }
 

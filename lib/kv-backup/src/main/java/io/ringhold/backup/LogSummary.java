@@ -127,7 +127,7 @@ public final class LogSummary implements AutoCloseable {
     segment.getCatalogsList().forEach(catalog -> catalog.getKeyspacesList().forEach(this::add));
     segment.getKeyspacesList().forEach(this::add);
     long reachedMs = position.completeAtMs();
-    long resumedMs = -1;
+    long resumedMs = 0;
     Map<Slot, ChangeGroup> counted = new HashMap<>();
     for (HistoryPage page : segment.getPagesList()) {
       if (!position.hasReached(page.getArc(), page.getAfterVersion())) {
@@ -136,7 +136,9 @@ public final class LogSummary implements AutoCloseable {
       }
       position.take(page).forEach(change -> count(change, counted));
     }
+    // The first segment follows no other, so it is no gap that its pages continue none.
     if (reachedMs > 0
+        && resumedMs > 0
         && resumedMs >= query.interval().fromMs()
         && reachedMs <= query.interval().untilMs()) {
       gaps.add(Interval.ofMs(reachedMs, Math.max(reachedMs, resumedMs)));

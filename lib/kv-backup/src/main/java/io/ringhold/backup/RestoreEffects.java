@@ -25,7 +25,10 @@ public final class RestoreEffects {
     /// The key stays, because it is or was a lease, or attached to one.
     LEASED,
     /// The key stays, because its transaction also wrote a key that stays.
-    TRANSACTION;
+    TRANSACTION,
+    /// The key was written, but a concurrent write has kept another key of its transaction. It also
+    /// counts as created, overwritten or deleted.
+    SPLIT;
 
     public boolean writes() {
       return this == CREATE || this == OVERWRITE || this == DELETE;

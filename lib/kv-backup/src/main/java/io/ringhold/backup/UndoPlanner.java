@@ -37,8 +37,6 @@ final class UndoPlanner {
   /// The [KeyState] of such a key now, if it has changed since.
   private final ScratchTable since;
 
-  private final WholeTransactions transactions;
-
   UndoPlanner(
       Replay replay,
       Restore.Selection selection,
@@ -53,7 +51,6 @@ final class UndoPlanner {
     before = new ScratchTable(replay.scratch);
     during = new ScratchTable(replay.scratch);
     since = new ScratchTable(replay.scratch);
-    transactions = new WholeTransactions(replay.scratch);
   }
 
   /// Fills the plan, and returns the reader of the changes that the plan does not know.
@@ -134,7 +131,7 @@ final class UndoPlanner {
         during.put(row, KeyState.after(change).encode());
       }
       if (!change.getTransaction().isEmpty() && !undo.splitsTransactions()) {
-        transactions.add(change.getTransaction(), row);
+        plan.transactions.add(change.getTransaction(), row);
       }
     } else if (row != null) {
       before.put(row, SavedValue.after(change).encode()); // the log ends before the interval
@@ -158,7 +155,7 @@ final class UndoPlanner {
         nowMs,
         (effect, keyspace, write) -> {
           if (effect == Effect.CHANGED_SINCE || effect == Effect.LEASED) {
-            transactions.keep(WritePlan.rowOf(keyspace, write.key()));
+            plan.transactions.keep(WritePlan.rowOf(keyspace, write.key()));
           }
         });
     forEachKey(
@@ -166,7 +163,7 @@ final class UndoPlanner {
         (effect, keyspace, write) -> {
           if (!effect.writes()) {
             plan.effects.add(effect, keyspace, write.key());
-          } else if (transactions.keeps(WritePlan.rowOf(keyspace, write.key()))) {
+          } else if (plan.transactions.keeps(WritePlan.rowOf(keyspace, write.key()))) {
             plan.effects.add(Effect.TRANSACTION, keyspace, write.key());
           } else {
             plan.add(effect, keyspace, write);

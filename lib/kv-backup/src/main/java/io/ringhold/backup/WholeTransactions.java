@@ -17,6 +17,7 @@ final class WholeTransactions {
   private final ScratchTable keptKeys;
   private final ScratchTable keptTransactions;
   private final ScratchTable queue;
+  private boolean isEmpty = true;
   private long queued;
   private long done;
 
@@ -36,14 +37,19 @@ final class WholeTransactions {
     if (key == null) {
       keepTransaction(id);
     } else {
+      isEmpty = false;
       keysByTransaction.add(delimited(id).concat(key));
       transactionsByKey.add(delimited(key).concat(id));
     }
   }
 
+  boolean isEmpty() {
+    return isEmpty;
+  }
+
   /// Notes that a key stays. Call it after the last [#add].
   void keep(Bytes key) {
-    if (!keptKeys.has(key)) {
+    if (!isEmpty && !keptKeys.has(key)) {
       keptKeys.add(key);
       forEach(transactionsByKey, key, this::keepTransaction);
     }
@@ -56,12 +62,12 @@ final class WholeTransactions {
     }
   }
 
-  /// Whether a key has to stay. Call it after the last [#keep].
+  /// Whether a key has to stay, for the keys that are known to stay so far.
   boolean keeps(Bytes key) {
     while (done < queued && queue.get(number(done++)) instanceof Bytes id) {
       forEach(keysByTransaction, id, this::keep);
     }
-    return keptKeys.has(key);
+    return !isEmpty && keptKeys.has(key);
   }
 
   private static void forEach(ScratchTable edges, Bytes from, Consumer<Bytes> visitor) {

@@ -32,6 +32,9 @@ final class WritePlan {
   /// The keyspaces to write, by name. The id of one that the cluster lacks is 0.
   final Map<String, Keyspace> targets = new TreeMap<>();
 
+  /// The transactions that are to be taken back whole or not at all. Their keys are rows.
+  final WholeTransactions transactions;
+
   private final Map<Integer, String> nameById = new HashMap<>();
   private final Map<String, LimitCheck> limits = new HashMap<>();
   private final Bytes prefix;
@@ -40,6 +43,7 @@ final class WritePlan {
   WritePlan(ScratchEngine scratch, String prefix) {
     this.prefix = Bytes.utf8(prefix);
     writes = new ScratchTable(scratch);
+    transactions = new WholeTransactions(scratch);
   }
 
   void addTarget(Keyspace target) {

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 
 @Tag("slow")
 class LogSummaryTest extends WithLiveRestore {
-  private static final Interval ALWAYS = Interval.ofMs(0, Long.MAX_VALUE);
+  private static final Interval ALWAYS = Interval.ofMs(Long.MIN_VALUE, Long.MAX_VALUE);
 
   private List<Interval> gaps = List.of();
   private List<String> damaged = List.of();

@@ -94,53 +94,58 @@ class UndoModelTest extends WithLiveRestore {
       cluster.hidesChangesAfter = cluster.version();
     }
     Set<String> changedSince = keysOf(write(4));
-    Map<String, String> expected = cluster.content("default");
     String prefix = random.nextInt(4) == 0 ? "even/" : "";
 
-    Set<String> kept = new HashSet<>();
-    for (String key : keysOf(mistakes)) {
-      if (!key.startsWith(prefix)
-          || (changedSince.contains(key) && !Objects.equals(before.get(key), expected.get(key)))) {
-        kept.add(key);
-      }
-    }
-    for (int pass = 0; pass < mistakes.size(); pass++) {
-      mistakes.stream().filter(keys -> !Collections.disjoint(keys, kept)).forEach(kept::addAll);
-    }
-    keysOf(mistakes).stream()
-        .filter(key -> !kept.contains(key))
-        .forEach(key -> expected.compute(key, (_, _) -> before.get(key)));
-
-    Runnable concurrent =
-        () -> {
-          for (int i = 0; i < 3; i++) {
-            String key = key();
-            put(key, value());
-            if (random.nextBoolean()) {
-              delete(key);
-            }
-            expected.compute(key, (_, _) -> cluster.content("default").get(key));
-          }
-        };
+    Map<String, String> planned = cluster.content("default");
+    Set<String> toWrite = keysOf(mistakes);
+    toWrite.removeIf(key -> Objects.equals(before.get(key), planned.get(key)));
+    Set<String> kept = keysOf(mistakes);
+    kept.removeIf(
+        key -> key.startsWith(prefix) && !(changedSince.contains(key) && toWrite.contains(key)));
+    Map<String, String> expected = new HashMap<>(planned);
     afterPreview =
         _ -> {
           if (control == Control.NO_HISTORY_DURING_THE_WRITES) {
             cluster.hidesChangesAfter = cluster.version();
           }
-          concurrent.run();
+          writeConcurrently(expected).stream().filter(toWrite::contains).forEach(kept::add);
         };
+    // A write that races with the undo's own wins, but comes too late to keep a transaction whole.
+    Set<String> raced = new HashSet<>();
     var isFirstBatch = new AtomicBoolean(true);
     cluster.beforeBatch =
         () -> {
           synchronized (isFirstBatch) { // the batch of another shard must wait
             if (isFirstBatch.getAndSet(false)) {
-              concurrent.run();
+              raced.addAll(writeConcurrently(expected));
             }
           }
         };
     undo(new Undo(interval, control == Control.SPLIT_TRANSACTIONS), prefix(prefix));
     cluster.hidesChangesAfter = Long.MAX_VALUE;
+
+    for (int pass = 0; pass < mistakes.size(); pass++) {
+      mistakes.stream().filter(keys -> !Collections.disjoint(keys, kept)).forEach(kept::addAll);
+    }
+    toWrite.removeAll(kept);
+    toWrite.removeAll(raced);
+    toWrite.forEach(key -> expected.compute(key, (_, _) -> before.get(key)));
     return expected;
+  }
+
+  /// Writes a few keys in the cluster and in the model, and returns them.
+  private List<String> writeConcurrently(Map<String, String> model) {
+    List<String> keys = List.of(key(), key());
+    for (String key : keys) {
+      String value = value();
+      put(key, value);
+      model.put(key, value);
+      if (random.nextBoolean()) {
+        delete(key);
+        model.remove(key);
+      }
+    }
+    return keys;
   }
 
   /// Makes random writes and uploads, and returns the keys of each write.

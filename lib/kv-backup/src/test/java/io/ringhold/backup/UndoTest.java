@@ -196,6 +196,23 @@ class UndoTest extends WithLiveRestore {
   }
 
   @Test
+  void aWriteAfterThePlanKeepsItsTransactionWholeOrIsReported() throws Exception {
+    Interval mistake =
+        during(() -> {
+          cluster.transact(Map.of("a", "2", "b", "2"));
+          cluster.transact(Map.of("x", "2", "y", "2"));
+        });
+    afterPreview = _ -> put("a", "later");
+    beforeNextBatch(() -> put("x", "later"));
+
+    RestoreEffects effects = undo(mistake);
+
+    assertThat(content()).isEqualTo(Map.of("a", "later", "b", "2", "c", "1", "x", "later"));
+    assertThat(effects.first(Effect.TRANSACTION)).map(one -> one.key().text()).containsExactly("b");
+    assertThat(effects.first(Effect.SPLIT)).map(one -> one.key().text()).containsExactly("y");
+  }
+
+  @Test
   void aRepeatedUndoFinishesTheTransactionThatAnInterruptedOneBegan() throws Exception {
     Interval mistake = during(() -> cluster.transact(Map.of("a", "2", "b", "2", "c", "2")));
     beforeNextBatch(() -> {
