@@ -27,7 +27,7 @@ final class BurstDetector {
 
   /// @param usual the median of the changes in the slots that have any
   BurstDetector(long usual, Consumer<ChangeGroup> groups) {
-    heavyMin = Math.max(10, 4 * usual);
+    heavyMin = Math.max(10, 10 * usual);
     this.groups = groups;
   }
 
@@ -36,8 +36,9 @@ final class BurstDetector {
     if (last != null && isPause(last, slot)) {
       finish();
     }
+    boolean isHeavy = slot.changes() >= heavyMin || (last != null && isSweep(last, slot));
     last = slot;
-    if (slot.changes() < heavyMin) {
+    if (!isHeavy) {
       light = joined(light, slot);
       return;
     }
@@ -46,6 +47,12 @@ final class BurstDetector {
     }
     burst = joined(burst, joined(light, slot));
     light = null;
+  }
+
+  /// Whether both slots look like parts of one pass over a range, whose speed may vary a lot.
+  private static boolean isSweep(ChangeGroup last, ChangeGroup next) {
+    return Math.min(last.changes(), next.changes()) >= BULK_MIN
+        && next.firstKey().compareTo(last.lastKey()) > 0;
   }
 
   private static boolean isPause(ChangeGroup last, ChangeGroup next) {

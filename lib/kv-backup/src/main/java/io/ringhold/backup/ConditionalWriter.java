@@ -112,7 +112,8 @@ final class ConditionalWriter {
     return write.key().length() + write.wanted().value().length();
   }
 
-  private void write(Keyspace target, List<Write> planned) throws IOException, InterruptedException {
+  private void write(Keyspace target, List<Write> planned)
+      throws IOException, InterruptedException {
     String keyspace = target.getName();
     if (catalog.keyspace(keyspace).getId() != target.getId()) {
       throw new IOException("keyspace %s was dropped meanwhile".formatted(keyspace));

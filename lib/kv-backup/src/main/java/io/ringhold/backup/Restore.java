@@ -140,7 +140,8 @@ public final class Restore {
     Map<String, Keyspace> existing = catalog.keyspaces();
     List<Keyspace> keyspaces = checked(existing);
     if (selection.replaces()) {
-      preview.accept(effects(keyspaces, existing)); // which also verifies the backup
+      replay.verify();
+      preview.accept(effects(keyspaces, existing));
     }
     String clusterId = catalog.nodes().cluster().getClusterId();
     boolean isProtected = marker.protect(replay.repository, clusterId, warnings);

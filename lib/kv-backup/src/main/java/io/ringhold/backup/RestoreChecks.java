@@ -7,6 +7,7 @@ import io.ringhold.api.admin.v1.Keyspace;
 import io.ringhold.client.KvClient;
 import io.ringhold.client.Scan;
 import io.ringhold.client.ScanRange;
+import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -74,7 +75,7 @@ record RestoreChecks(Replay replay, Restore.Selection selection, KvClient client
     long needed = keyspaces.map(Keyspace::getName).distinct().count();
     if (needed > limit) {
       throw new BackupException(
-          "the cluster would have %d %s, and %d are possible, so nothing was changed. Drop keyspaces that you do not need. If one was dropped just before the moment of --to, choose a later moment"
+          "the cluster would have %d %s, and %d are possible, so nothing was changed. Drop keyspaces that you do not need"
               .formatted(needed, what, limit));
     }
   }
@@ -112,14 +113,20 @@ record RestoreChecks(Replay replay, Restore.Selection selection, KvClient client
     }
   }
 
-  /// Refuses to replace an AVAILABLE keyspace that has keys if the restore point is after the
-  /// backup. The keyspace has no log, so the writes between the two would be lost.
+  /// Refuses to replace an AVAILABLE keyspace that has keys if the repository may lack writes from
+  /// before the restore point. Who asks for the moment of the backup itself gets what that has.
   private void requireNoUnloggedWrites(Keyspace saved) {
-    if (saved.hasAvailable() && replay.at().isAfter(replay.backupAt())) {
+    if (saved.hasAvailable()
+        && !replay.available.isComplete(saved)
+        && replay.at().isAfter(replay.backupAt())) {
+      long completeAtMs = replay.available.completeAtMs(saved);
       requireEmpty(
           saved.getName(),
-          "It is AVAILABLE and has no log, so --replace would take it back to %s instead of %s, and destroy the writes in between. Restore the STRONG keyspaces one by one with --keyspace. To go back to the backup anyway, use --backup %s without --to"
-              .formatted(replay.backupAt(), replay.at(), replay.backupId()));
+          "It is AVAILABLE, and the repository may lack its writes%s, so --replace would destroy writes from before %s. Restore the STRONG keyspaces one by one with --keyspace. To go back to the backup anyway, use --backup %s without --to"
+              .formatted(
+                  completeAtMs == 0 ? "" : " from " + Instant.ofEpochMilli(completeAtMs) + " on",
+                  replay.at(),
+                  replay.backupId()));
     }
   }
 

@@ -42,6 +42,16 @@ class BurstDetectorTest {
   }
 
   @Test
+  void aRangeDeleteThatSpeedsUpStaysOneGroup() {
+    BurstDetector bursts = detector(200);
+    for (long atMs = 0; atMs <= 9_000; atMs += 100) {
+      bursts.add(slot(atMs, atMs == 4_000 ? 4_000 : 200, "%05d".formatted(atMs)));
+    }
+    bursts.finish();
+    assertThat(groups).containsExactly("0..9000 22000");
+  }
+
+  @Test
   void thePrefixOfAGroupEndsBeforeHalfACharacter() {
     assertThat(
             ChangeGroup.of(0, Bytes.utf8("p/ä"))

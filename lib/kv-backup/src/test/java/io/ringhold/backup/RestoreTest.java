@@ -35,6 +35,7 @@ class RestoreTest extends WithFakeCluster {
 
   private Instant writeAfterTheBackup() throws Exception {
     cluster.write("carts", "bob", "not in the log");
+    nowMs.addAndGet(SavedAvailable.DELAY.toMillis());
     put("a", "right");
     Instant moment = now();
     put("a", "wrong");
@@ -54,6 +55,16 @@ class RestoreTest extends WithFakeCluster {
     assertThat(cluster.content("carts")).containsKey("bob");
     assertThat(cluster.content("default")).containsEntry("a", "wrong");
     assertThat(cluster.keyspaces()).containsExactly("carts", "default");
+  }
+
+  @Test
+  void anAvailableKeyspaceThatIsCompleteIsReplaced() throws Exception {
+    put("a", "right");
+    Instant moment = now();
+    cluster.write("carts", "ada", "wrong");
+    ship();
+    restore(at(moment), REPLACE, cluster);
+    assertThat(cluster.content("carts")).isEqualTo(Map.of("ada", "saved"));
   }
 
   @Test
