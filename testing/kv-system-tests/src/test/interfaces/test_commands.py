@@ -101,6 +101,12 @@ def test_a_mistake_is_undone_from_a_backup(cluster, tmp_path):
     cluster.run(f"kv backup restore {repository} --keyspace default --prefix user/ --replace")
     assert cluster.run("kv scan --prefix user/") == "user/1\tright\n"
     assert "has no write of 'user/1'" in cluster.attempt(f"kv backup verify {repository} --to user/1@1").stderr
+    (tmp_path / "new-key").write_text("n" * 32)
+    cluster.run(f"kv backup key {repository} --new-key-file {tmp_path}/new-key")
+    assert "not the key" in cluster.attempt(f"kv backup list {repository}").stderr
+    repository = f"{tmp_path}/backups --key-file {tmp_path}/new-key"
+    assert cluster.run(f"kv backup verify {repository}").startswith("OK")
+    assert json.loads(cluster.run(f"kv backup list {repository} --json"))["verified"]
     cluster.run(f"kv backup delete {repository} {backup}")
     assert "found no backup" in cluster.attempt(f"kv backup verify {repository}").stderr
 

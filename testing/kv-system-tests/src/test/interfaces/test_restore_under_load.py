@@ -131,8 +131,9 @@ def test_a_destroyed_cluster_comes_back(loaded, tmp_path):
 
     records = list(export(cluster, "default"))
     with ExitStack() as following:
-        following.callback(start(cluster, f"kv backup follow {repository}", stdout=subprocess.DEVNULL).kill)
         window()
+        # `create` begins at once, so `follow` leaves the first backup to it.
+        following.callback(start(cluster, f"kv backup follow {repository}", stdout=subprocess.DEVNULL).kill)
         full, after = timed("full backup", lambda: run(f"create {RATE}")), window()
         load(cluster, range(BALLAST_KEYS, keys))
         incremental = timed("incremental backup", lambda: run(f"create {RATE}"))

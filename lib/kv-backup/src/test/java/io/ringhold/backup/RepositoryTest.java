@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.util.Arrays;
@@ -87,6 +88,23 @@ class RepositoryTest {
       repository.download("a", directory.resolve("plain"));
       assertThat(directory.resolve("plain")).hasBinaryContent(plain);
     }
+  }
+
+  @Test
+  void aLargeTableNeedsLittleMemory(@TempDir Path directory) throws IOException {
+    var threads = (com.sun.management.ThreadMXBean) ManagementFactory.getThreadMXBean();
+    byte[] piece = new byte[256 << 10];
+    long before = threads.getCurrentThreadAllocatedBytes();
+    repository.write(
+        "a",
+        out -> {
+          for (int i = 0; i < 64; i++) {
+            out.write(piece);
+          }
+        });
+    repository.download("a", directory.resolve("plain"));
+    assertThat(threads.getCurrentThreadAllocatedBytes() - before).isLessThan(8 << 20);
+    assertThat(directory.resolve("plain")).hasSize(16 << 20);
   }
 
   @Test

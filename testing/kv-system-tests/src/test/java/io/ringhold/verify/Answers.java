@@ -59,6 +59,11 @@ record Answers(Path directory, Map<String, String> environment) {
     }
   }
 
+  void run(String command) {
+    Answer answer = ask(command, "", 0);
+    assertThat(answer.exitCode()).as("kv %s: %s", command, answer.complaints()).isZero();
+  }
+
   boolean succeeds(String command) {
     return ask(command + " --timeout 2s", "", 0).exitCode() == 0;
   }

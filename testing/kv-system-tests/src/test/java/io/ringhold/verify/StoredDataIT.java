@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Tag;
@@ -51,10 +52,54 @@ class StoredDataIT {
 
     cluster.check(release.data().resolve("cluster.txt"));
     cluster.check(export);
+    if (releasesWithBackups().contains(release)) {
+      itsRepositoryIsContinued(cluster, data.directory());
+    }
 
     // No checksum guards an export: only the comparison can notice this.
     data.moveAByte("export.ndjson", "", "in-a-table\"}");
     assertThatThrownBy(() -> cluster.check(export)).hasMessageContaining("ni-a-table");
+  }
+
+  /// The cluster's own repository gets another key, more log and a new backup, and is pruned.
+  private static void itsRepositoryIsContinued(Answers cluster, Path directory) throws Exception {
+    Files.writeString(directory.resolve("new.key"), "n".repeat(32));
+    String repository = " $DIR/backup --key-file $DIR/new.key";
+    String old =
+        cluster
+            .member("backup verify $DIR/backup --key-file $DIR/backup.key", "backup")
+            .orElseThrow();
+    cluster.run("backup key $DIR/backup --key-file $DIR/backup.key --new-key-file $DIR/new.key");
+    Thread follow =
+        Thread.ofPlatform()
+            .start(() -> cluster.member("backup follow --every 200ms" + repository, "until"));
+    try {
+      cluster.run("put continued yes");
+      Instant written = Instant.now();
+      await()
+          .atMost(Faults.TIMEOUT)
+          .pollInterval(Duration.ofSeconds(1))
+          .until(() ->
+              cluster
+                      .member("backup verify" + repository, "at")
+                      .map(Instant::parse)
+                      .filter(written::isBefore)
+                      .isPresent()
+                  && !cluster
+                      .member("backup verify" + repository, "backup")
+                      .orElse(old)
+                      .equals(old));
+    } finally {
+      follow.interrupt();
+      follow.join();
+    }
+    cluster.run("backup verify --backup " + old + repository);
+    cluster.run("backup create --keep 2" + repository);
+    cluster.run("backup verify" + repository);
+    cluster.run("backup restore --keyspace default --into continued" + repository);
+    assertThat(cluster.member("get continued --keyspace continued", "value")).hasValue("yes");
+    assertThat(directory.resolve("backup/backups/" + old)).doesNotExist();
+    cluster.run("del continued");
   }
 
   @ParameterizedTest
