@@ -4,7 +4,6 @@ import io.ringhold.bytes.Bytes;
 import io.ringhold.ring.Arc;
 import io.ringhold.server.shard.StorageKeys;
 import io.ringhold.storage.Cursor;
-import io.ringhold.storage.Direction;
 import io.ringhold.storage.Snapshot;
 import io.ringhold.storage.StateDigest;
 import io.ringhold.storage.StorageException;
@@ -42,7 +41,7 @@ public final class BackupDigest implements AutoCloseable {
       try (whole) {
         Snapshot newer = whole.withoutTablesUpTo(version);
         snapshot = newer;
-        cursor = newer.scan(StorageKeys.DATA, Direction.FORWARD, atMs);
+        cursor = newer.scanPastCache(StorageKeys.DATA, atMs);
       }
     }
   }

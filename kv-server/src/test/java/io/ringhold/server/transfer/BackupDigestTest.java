@@ -124,6 +124,16 @@ class BackupDigestTest {
   }
 
   @Test
+  void itLeavesTheBlockCacheToClients() {
+    put(1);
+    shard.flush(Bytes.EMPTY);
+    Bytes digest = after(0).digest();
+    assertThat(engine.stats().cacheBytes()).isZero();
+    assertThat(fromAllTables(0)).isEqualTo(digest);
+    assertThat(engine.stats().cacheBytes()).isPositive();
+  }
+
+  @Test
   void oneThatIsClosedHalfwayHasNoResult() {
     put(1);
     put(2);

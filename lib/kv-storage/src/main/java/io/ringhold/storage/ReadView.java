@@ -4,6 +4,7 @@ import io.ringhold.storage.entry.Entry;
 import io.ringhold.storage.entry.EntryCursor;
 import io.ringhold.storage.entry.MergingCursor;
 import io.ringhold.storage.entry.Span;
+import io.ringhold.storage.manifest.LevelCursor;
 import io.ringhold.storage.manifest.Version;
 import io.ringhold.storage.memtable.Memtable;
 import java.io.IOException;
@@ -39,12 +40,12 @@ record ReadView(Memtable active, List<Memtable> sealed, Version version) {
     return version.get(key, found);
   }
 
-  EntryCursor cursor(Span span, long sequenceMax) throws IOException {
+  EntryCursor cursor(Span span, long sequenceMax, LevelCursor.Opener opener) throws IOException {
     if (span.isEmpty()) {
       return EntryCursor.nothing();
     }
     var sources = memtableCursors(span, sequenceMax);
-    version.addCursors(span, sources);
+    version.addCursors(span, opener, sources);
     return MergingCursor.of(sources, span.way());
   }
 

@@ -4,6 +4,8 @@ import io.ringhold.bytes.Bytes;
 import io.ringhold.bytes.KeyRange;
 import io.ringhold.storage.entry.Entry;
 import io.ringhold.storage.entry.EntryCursor;
+import io.ringhold.storage.entry.Span;
+import io.ringhold.storage.manifest.LevelCursor;
 import io.ringhold.storage.manifest.Version;
 import io.ringhold.storage.memtable.Memtable;
 import io.ringhold.storage.sstable.Table;
@@ -52,12 +54,21 @@ public final class Snapshot implements AutoCloseable {
   ///
   /// @param nowMs the cursor skips the values that have expired by this time
   public Cursor scan(KeyRange range, Direction direction, long nowMs) {
+    return scan(direction.span(range), nowMs, Table::cursor);
+  }
+
+  /// Like a forward [#scan], for a single pass over much data. It does not fill the block cache.
+  public Cursor scanPastCache(KeyRange range, long nowMs) {
+    return scan(Direction.FORWARD.span(range), nowMs, Table::cursorPastCache);
+  }
+
+  private Cursor scan(Span span, long nowMs, LevelCursor.Opener opener) {
     checkOpen();
     if (!view.tryRetain()) {
       throw new StorageException.Closed("the snapshot");
     }
     try {
-      return new SnapshotCursor(view, view.cursor(direction.span(range), sequence), nowMs);
+      return new SnapshotCursor(view, view.cursor(span, sequence, opener), nowMs);
     } catch (IOException e) {
       view.release();
       throw StorageException.of(e, "scanning");
@@ -77,7 +88,7 @@ public final class Snapshot implements AutoCloseable {
   /// A cursor that shows deletes and expired values, too. It must not outlive the snapshot.
   EntryCursor entries(KeyRange range) throws IOException {
     checkOpen();
-    return view.cursor(Direction.FORWARD.span(range), sequence);
+    return view.cursor(Direction.FORWARD.span(range), sequence, Table::cursor);
   }
 
   /// Returns a new snapshot, which must be closed, without the SSTables whose writes all have a

@@ -139,16 +139,17 @@ public final class Version {
   }
 
   /// Adds cursors over the key range to `cursors`: one per table of level 0, one per deeper level.
-  public void addCursors(Span span, List<EntryCursor> cursors) throws IOException {
+  public void addCursors(Span span, LevelCursor.Opener opener, List<EntryCursor> cursors)
+      throws IOException {
     for (var table : levels[0]) {
       if (touches(table, span)) {
-        cursors.add(table.cursor(span));
+        cursors.add(opener.open(table, span));
       }
     }
     for (int level = 1; level < LEVELS; level++) {
       var tables = touched(levels[level], span);
       if (!tables.isEmpty()) {
-        cursors.add(new LevelCursor(tables, span, Table::cursor));
+        cursors.add(new LevelCursor(tables, span, opener));
       }
     }
   }

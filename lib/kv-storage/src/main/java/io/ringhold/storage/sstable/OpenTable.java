@@ -176,10 +176,10 @@ final class OpenTable implements Closeable {
     return block(index.page(number / IndexPage.BLOCKS, policy), number % IndexPage.BLOCKS, policy);
   }
 
-  /// Returns a reader for the blocks of one cursor. It reads ahead for an ascending scan, because a
-  /// scan runs on a virtual thread, which may have to hand each read to another thread.
+  /// Returns a reader for the blocks of one cursor. It reads ahead for an ascending scan, and for
+  /// any pass on a virtual thread, which may have to hand each read to another thread.
   PartReader readerFor(CachePolicy policy) {
-    return policy == CachePolicy.ASKED
+    return policy == CachePolicy.ASKED || Thread.currentThread().isVirtual()
         ? new PartReader(parts.path(), new ReadAhead(parts.file(), info.bytes()), parts.id())
         : parts;
   }
