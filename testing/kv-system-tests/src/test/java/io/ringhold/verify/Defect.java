@@ -99,7 +99,7 @@ public enum Defect {
       "request/RequestAuthorizer.java",
       "if (access.reads() ",
       "if (access.reads() && access.range() == null "),
-  WRONG_BACKUP_DIGEST("edge/admin/BackupDigest.java", "digest.add(cursor);", ""),
+  WRONG_BACKUP_DIGEST("transfer/BackupDigest.java", "digest.add(cursor);", ""),
   BLOCKED_LEADER_STAYS(
       "raft/leadership/LeaderFitness.java", "pollsWithoutServing >= POLLS_UNTIL_STUCK", "false"),
   ACCEPTS_DURING_TLS_RELOAD(
