@@ -24,7 +24,7 @@ class CatalogHistoryTest {
 
   private static QueryResult.Row row(ClusterState replaced, ClusterState next, long atMs) {
     var put = (Operation.Put) CatalogHistory.row(replaced, next, atMs).orElseThrow();
-    assertThat(CatalogHistory.query(replaced.epoch(), next).range().contains(put.key())).isTrue();
+    assertThat(CatalogHistory.query(replaced.epoch(), next).range().from()).isEqualTo(put.key());
     return new QueryResult.Row(put.key(), put.value(), 1, 0, false);
   }
 

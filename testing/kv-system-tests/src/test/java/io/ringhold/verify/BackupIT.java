@@ -228,6 +228,10 @@ class BackupIT extends WithUsers {
     try (var replay = Replay.of(other, Replay.Moment.LATEST, clusters.directory(), _ -> {})) {
       assertThat(replay.lacks()).singleElement().asString().contains("fragile");
     }
+    var fragile = new Restore.Selection("fragile", null, "", false);
+    assertThatThrownBy(() -> restore(other, Replay.Moment.LATEST, fragile, client))
+        .hasMessageContaining("lacks the AVAILABLE keyspace fragile");
+    change(admin.access(), epoch -> admin.dropKeyspace("fragile", epoch));
   }
 
   private void availableKeyspacesAreBack(Repository repository, KvClient client) throws Exception {
@@ -242,9 +246,7 @@ class BackupIT extends WithUsers {
       client.available("carts").put(bytes(mistake), bytes("mistake"), "");
     }
     var undo = new Restore.Selection("carts", null, "a", true);
-    assertThatThrownBy(() -> restore(repository, Replay.Moment.LATEST, undo, client))
-        .hasMessageContaining("destroy the writes in between");
-    restore(repository, new Replay.Moment(repository.list().getLast().id(), null), undo, client);
+    restore(repository, Replay.Moment.LATEST, undo, client);
     assertThat(client.available("carts").get(key).values()).hasSize(2);
     try (Scan left = client.scan("carts", ScanRange.all())) {
       assertThat(left).toIterable().map(Entry::key).containsExactly(key, bytes("full"));
@@ -254,10 +256,6 @@ class BackupIT extends WithUsers {
     interrupt(repository, twice, client);
     restore(repository, Replay.Moment.LATEST, twice, client);
     assertThat(client.available("twice").get(key).count()).isEqualTo(-7);
-
-    var fragile = new Restore.Selection("fragile", null, "", false);
-    assertThatThrownBy(() -> restore(repository, Replay.Moment.LATEST, fragile, client))
-        .hasMessageContaining("lacks the AVAILABLE keyspace fragile");
 
     var intoStrong = new Restore.Selection("tags", "default", "", true);
     assertThatThrownBy(() -> restore(repository, Replay.Moment.LATEST, intoStrong, client))
