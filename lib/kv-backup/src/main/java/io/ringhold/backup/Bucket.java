@@ -50,6 +50,15 @@ public interface Bucket extends AutoCloseable {
     T read(InputStream in) throws IOException;
   }
 
+  /// The store has an object, but cannot read it, as with a bad sector. That may or may not last.
+  final class Unreadable extends IOException {
+    private static final long serialVersionUID = 1L;
+
+    Unreadable(String name, IOException cause) {
+      super("cannot read %s: %s".formatted(name, cause.getMessage()), cause);
+    }
+  }
+
   interface Visitor {
     void visit(Stored object) throws IOException;
   }

@@ -6,6 +6,7 @@ import io.ringhold.storage.io.AppendFile;
 import io.ringhold.storage.io.DiskFileSystem;
 import io.ringhold.storage.io.FileSystem;
 import io.ringhold.storage.io.NoSpaceException;
+import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -217,7 +218,26 @@ final class DirectoryBucket implements Bucket {
       return Optional.empty();
     }
     try (opened) {
-      return Optional.of(reader.read(opened));
+      return Optional.of(reader.read(new ObjectStream(name, opened)));
+    }
+  }
+
+  /// Tells a failed read of an object from the other failures of its reader.
+  private static final class ObjectStream extends FilterInputStream {
+    private final String name;
+
+    ObjectStream(String name, InputStream file) {
+      super(file);
+      this.name = name;
+    }
+
+    @Override
+    public int read(byte[] bytes, int from, int length) throws IOException {
+      try {
+        return in.read(bytes, from, length);
+      } catch (IOException e) {
+        throw new Unreadable(name, e);
+      }
     }
   }
 

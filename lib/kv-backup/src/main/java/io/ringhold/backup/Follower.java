@@ -19,6 +19,9 @@ public final class Follower implements AutoCloseable {
   /// The pause after a backup that lacks a keyspace. Each of them stays, so they must be few.
   private static final Duration AFTER_INCOMPLETE = Duration.ofHours(1);
 
+  /// How often the repository is listed while all is well. A store charges for each request.
+  private static final Duration INSPECT_EVERY = Duration.ofSeconds(15);
+
   private static final Duration LOOK_FOR_OTHERS_EVERY = Duration.ofSeconds(2);
 
   private final KvClientOptions cluster;
@@ -36,6 +39,7 @@ public final class Follower implements AutoCloseable {
   private long nextBackupAtMs;
   private Duration retry = RETRY_MIN;
   private long lookedAtMs;
+  private long inspectedAtMs;
 
   /// @param problem why the uploaded changes cannot be restored, or null if they can
   public record Uploaded(LogShipper.Shipped shipped, @Nullable String problem) {}
@@ -72,14 +76,12 @@ public final class Follower implements AutoCloseable {
 
   private @Nullable String problem(LogShipper.Shipped log) {
     String problem =
-        base instanceof LogBase known
-            ? known.problem(log.unbrokenFromMs())
-            : "the repository has yet to be checked";
+        base instanceof LogBase known ? known.problem(log) : "the repository has yet to be checked";
     if (problem == null) {
       return log.problem();
     }
     return backupFailure instanceof String failure
-        ? problem + ", and the new backup has failed: " + failure
+        ? problem + ". The last attempt to mend that has failed: " + failure
         : problem;
   }
 
@@ -90,10 +92,15 @@ public final class Follower implements AutoCloseable {
     if (!(shipped instanceof LogShipper.Shipped log)) {
       return Optional.empty();
     }
+    if (base instanceof LogBase known
+        && known.problem(log) == null
+        && Math.abs(repository.clock.millis() - inspectedAtMs) < INSPECT_EVERY.toMillis()) {
+      return Optional.empty();
+    }
     try {
       // In this order, a backup that ends meanwhile is not missed.
       boolean isAnotherActive = unfinished.isAnotherActive();
-      String problem = inspect().problem(log.unbrokenFromMs());
+      String problem = inspect().problem(log);
       if (problem == null) {
         backupFailure = null;
         retry = RETRY_MIN;
@@ -115,12 +122,18 @@ public final class Follower implements AutoCloseable {
   }
 
   private LogBase inspect() throws IOException {
-    LogBase now =
-        base instanceof LogBase known && known.isCurrent(repository)
-            ? known
-            : LogBase.of(repository);
-    base = now;
-    return now;
+    try {
+      LogBase now =
+          base instanceof LogBase known && known.isCurrent(repository)
+              ? known
+              : LogBase.of(repository);
+      base = now;
+      inspectedAtMs = repository.clock.millis();
+      return now;
+    } catch (IOException | BackupException e) {
+      base = null;
+      throw e;
+    }
   }
 
   private Repository.Summary backUp(Consumer<String> progress)

@@ -1,6 +1,7 @@
 package io.ringhold.backup;
 
 import com.google.common.collect.Sets;
+import io.ringhold.api.backup.v1.Manifest;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,7 +21,10 @@ public record Inventory(List<Entry> backups, List<String> lost, long objects) {
   private static final int NAMES_MAX = 10;
 
   /// @param unusable the first of its objects that are missing, cut, or recorded in [Findings]
-  public record Entry(Repository.Summary backup, boolean wasVerified, List<String> unusable) {
+  /// @param isIntact whether all are there as they were stored. They may still be in doubt, because
+  ///   another backup that shares them differs from its digest
+  public record Entry(
+      Repository.Summary backup, boolean wasVerified, List<String> unusable, boolean isIntact) {
     /// Whether it has all keyspaces, and nothing is known against it.
     public boolean isSound() {
       return unusable.isEmpty() && backup.leftOut().isEmpty();
@@ -40,26 +44,34 @@ public record Inventory(List<Entry> backups, List<String> lost, long objects) {
       }
     });
     var findings = new Findings(repository);
-    Set<String> recorded = findings.unusable().keySet();
+    Map<String, Findings.Kind> recorded = findings.unusable();
     Set<String> verified = findings.verified();
     List<Entry> backups =
         repository.summarize(
             manifests,
-            manifest ->
-                new Entry(
-                    Repository.Summary.of(manifest),
-                    verified.contains(manifest.getId()),
-                    ObjectNames.of(manifest).entrySet().stream()
-                        .filter(object ->
-                            recorded.contains(object.getKey())
-                                || !stored.mayContain(object.getKey() + " " + object.getValue()))
-                        .map(Map.Entry::getKey)
-                        .limit(NAMES_MAX)
-                        .toList()),
+            manifest -> entry(manifest, verified.contains(manifest.getId()), stored, recorded),
             entry -> entry.backup().takenAt());
     Set<String> readable =
         backups.stream().map(entry -> entry.backup().id()).collect(Collectors.toSet());
     return new Inventory(backups, lost(repository, id -> !readable.contains(id)), objects.get());
+  }
+
+  private static Entry entry(
+      Manifest manifest,
+      boolean wasVerified,
+      NameFilter stored,
+      Map<String, Findings.Kind> recorded) {
+    List<String> unusable = new ArrayList<>();
+    boolean isIntact = true;
+    for (var object : ObjectNames.of(manifest).entrySet()) {
+      String name = object.getKey();
+      boolean isThere = stored.mayContain(name + " " + object.getValue());
+      isIntact &= isThere && recorded.get(name) != Findings.Kind.DAMAGED;
+      if ((!isThere || recorded.containsKey(name)) && unusable.size() < NAMES_MAX) {
+        unusable.add(name);
+      }
+    }
+    return new Entry(Repository.Summary.of(manifest), wasVerified, unusable, isIntact);
   }
 
   /// Returns the backups that have a damaged manifest, or data without a manifest although nobody

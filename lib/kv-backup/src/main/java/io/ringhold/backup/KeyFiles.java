@@ -51,8 +51,13 @@ record KeyFiles(Bucket bucket) {
   }
 
   private Optional<byte[]> read(String name, Encryption encryption) throws IOException {
-    Optional<byte[]> sealed = bucket.get(name);
-    return sealed.isEmpty() ? sealed : encryption.decrypt(name, sealed.get());
+    try {
+      return bucket
+          .get(name, in -> encryption.decrypt(name, in.readAllBytes()))
+          .flatMap(keys -> keys);
+    } catch (Bucket.Unreadable _) {
+      return Optional.empty();
+    }
   }
 
   /// Returns the copies that are damaged or missing.

@@ -7,7 +7,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// Makes sure that pruning deletes a verified backup only if another one that is good stays.
@@ -21,15 +20,19 @@ record LastGoodBackup(Repository repository, long pruneAtMs, Consumer<String> pr
 
   /// Returns those of the `old` backups that must stay.
   Set<String> among(Inventory inventory, List<String> old) throws IOException {
-    Set<String> chosenByOthers =
-        PruneMarker.all(repository).stream()
-            .filter(marker -> marker.atMs() != pruneAtMs && marker.counts(pruneAtMs))
-            .map(PruneMarker::backup)
-            .collect(Collectors.toSet());
+    // These may be spared, but no other backup goes because of them.
+    Set<String> unreliable = new HashSet<>();
+    PruneMarker.all(repository).stream()
+        .filter(marker -> marker.atMs() != pruneAtMs && marker.counts(pruneAtMs))
+        .forEach(marker -> unreliable.add(marker.backup()));
+    inventory.backups().stream()
+        .filter(entry -> !entry.isSound())
+        .forEach(entry -> unreliable.add(entry.backup().id()));
     Set<String> verified = new Findings(repository).verified();
     List<String> good =
         inventory.backups().stream()
-            .filter(entry -> entry.isSound() && verified.contains(entry.backup().id()))
+            .filter(entry -> entry.isIntact() && entry.backup().leftOut().isEmpty())
+            .filter(entry -> verified.contains(entry.backup().id()))
             .map(entry -> entry.backup().id())
             .toList();
     List<String> leaving = new ArrayList<>(good.reversed().stream().filter(old::contains).toList());
@@ -41,7 +44,7 @@ record LastGoodBackup(Repository repository, long pruneAtMs, Consumer<String> pr
       if (leaving.remove(id)) {
         spared.add(id);
       }
-      if (leaving.isEmpty() || (!chosenByOthers.contains(id) && canReplace(id, leaving))) {
+      if (leaving.isEmpty() || (!unreliable.contains(id) && canReplace(id, leaving))) {
         break;
       }
     }

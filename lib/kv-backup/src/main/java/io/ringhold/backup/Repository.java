@@ -130,7 +130,7 @@ public final class Repository implements AutoCloseable {
                     "%s is no repository, so nothing was changed".formatted(bucket)));
     try {
       Encryption next = new KeyFiles(bucket).change(encryption, newKey);
-      // This stops the processes that still write with the old key.
+      // This stops the processes of 0.3.0 that still write with the old key.
       bucket.put(CLUSTER, next.encrypt(CLUSTER, owner.getBytes(UTF_8)));
     } catch (IOException e) {
       throw new IOException(
@@ -151,11 +151,11 @@ public final class Repository implements AutoCloseable {
   /// must not mix. Writers recheck, as without conditional writes a rival can overwrite the record.
   void claimFor(String clusterId) throws IOException {
     byte[] id = clusterId.getBytes(UTF_8);
+    requirePresentKey();
     if (readIfWhole(CLUSTER).filter(owner -> Arrays.equals(owner, id)).isPresent()) {
       return;
     }
-    requirePresentKey();
-    if (bucket.get(CLUSTER).isEmpty() && isEmpty()) {
+    if (isEmpty()) {
       bucket.putIfAbsent(CLUSTER, encryption.encrypt(CLUSTER, id));
     }
     String owner = // another process may have been faster
@@ -180,9 +180,8 @@ public final class Repository implements AutoCloseable {
     return !found.get() && log().isEmpty();
   }
 
-  /// Throws if the key was changed, and writes a lost copy of the earlier keys again.
+  /// Writes a lost copy of the earlier keys again.
   void repairKeys() throws IOException {
-    requirePresentKey();
     new KeyFiles(bucket).repair(encryption);
   }
 
@@ -320,8 +319,17 @@ public final class Repository implements AutoCloseable {
 
   /// Returns the decrypted content of an object, or empty if it is missing or damaged.
   Optional<byte[]> readIfWhole(String name) throws IOException {
-    Optional<byte[]> sealed = bucket.get(name);
-    return sealed.isEmpty() ? sealed : encryption.decrypt(name, sealed.get());
+    return get(name, in -> encryption.decrypt(name, in.readAllBytes())).flatMap(plain -> plain);
+  }
+
+  /// Returns empty if the object is missing, and an empty result if it cannot be read.
+  private <T> Optional<Optional<T>> get(String name, Bucket.Reader<Optional<T>> decrypt)
+      throws IOException {
+    try {
+      return bucket.get(name, decrypt);
+    } catch (Bucket.Unreadable _) {
+      return Optional.of(Optional.empty());
+    }
   }
 
   private Optional<byte[]> find(String name) throws IOException {
@@ -341,9 +349,13 @@ public final class Repository implements AutoCloseable {
 
   /// Downloads an object only to tell whether it is there and undamaged.
   boolean isWhole(String name) throws IOException {
-    return bucket
-        .get(name, in -> encryption.decrypt(name, in, OutputStream.nullOutputStream()))
-        .orElse(false);
+    try {
+      return bucket
+          .get(name, in -> encryption.decrypt(name, in, OutputStream.nullOutputStream()))
+          .orElse(false);
+    } catch (Bucket.Unreadable _) {
+      return false;
+    }
   }
 
   /// Returns what `decrypt` makes of an object, or empty if it is missing.
@@ -352,7 +364,7 @@ public final class Repository implements AutoCloseable {
   private <T> Optional<T> fetch(String name, Bucket.Reader<Optional<T>> decrypt)
       throws IOException {
     for (int attempt = 1; attempt <= 2; attempt++) {
-      Optional<Optional<T>> found = bucket.get(name, decrypt);
+      Optional<Optional<T>> found = get(name, decrypt);
       if (found.isEmpty() || found.get().isPresent()) {
         return found.flatMap(plain -> plain);
       }

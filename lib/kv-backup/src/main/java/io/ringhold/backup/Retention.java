@@ -58,7 +58,7 @@ public final class Retention {
                 .formatted(entry.backup().id(), entry.unusable().getFirst()));
       }
     }
-    List<String> old = old(inventory, newest, window);
+    List<String> old = old(inventory, new Findings(repository).verified(), newest, window);
     mark(old);
     Set<String> restoring = RestoreMarker.neededBackups(repository);
     Set<String> good = new LastGoodBackup(repository, beganAtMs, progress).among(inventory, old);
@@ -83,16 +83,19 @@ public final class Retention {
   }
 
   /// Returns the backups before those that are to be kept, newest first.
-  private static List<String> old(Inventory inventory, int newest, Duration window) {
+  private static List<String> old(
+      Inventory inventory, Set<String> verified, int newest, Duration window) {
     List<String> old = new ArrayList<>();
     int sound = 0;
     Duration covered = Duration.ZERO;
     String oldestKept = "";
+    boolean keepsVerified = false;
     for (Inventory.Entry entry : inventory.backups().reversed()) {
       if (sound >= newest && covered.compareTo(window) >= 0) {
         old.add(entry.backup().id());
       } else if (entry.isSound()) {
         sound++;
+        keepsVerified |= entry.wasVerified();
         covered =
             Duration.between(
                 entry.backup().takenAt(), inventory.backups().getLast().backup().takenAt());
@@ -100,7 +103,8 @@ public final class Retention {
       }
     }
     for (String id : inventory.lost()) {
-      if (id.compareTo(oldestKept) < 0) {
+      // A manifest that cannot be read today may be readable tomorrow.
+      if (id.compareTo(oldestKept) < 0 && (keepsVerified || !verified.contains(id))) {
         old.add(id);
       }
     }

@@ -13,6 +13,7 @@ import io.ringhold.api.backup.v1.Segment;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -38,8 +39,8 @@ final class SavedCatalog {
   private @Nullable Catalog after;
   private boolean logLacksAccess;
 
-  /// The ids of the keyspaces that the log has a write of, up to the restore point.
-  private final Set<Integer> written = new HashSet<>();
+  /// By the id of a keyspace, the time of its last put in the log, up to the restore point.
+  private final Map<Integer, Long> writtenAtMs = new HashMap<>();
 
   SavedCatalog(Manifest backup, long atMs) {
     this.backup = backup;
@@ -71,8 +72,12 @@ final class SavedCatalog {
   void take(Segment segment) {
     for (HistoryPage page : segment.getPagesList()) {
       page.getChangesList().stream()
-          .filter(change -> change.getWrittenAtMs() <= atMs)
-          .forEach(change -> written.add(change.getKey().asReadOnlyByteBuffer().getInt()));
+          .filter(change -> change.hasValue() && change.getWrittenAtMs() <= atMs)
+          .forEach(change ->
+              writtenAtMs.merge(
+                  change.getKey().asReadOnlyByteBuffer().getInt(),
+                  change.getWrittenAtMs(),
+                  Math::max));
     }
     boolean lacksAccess = segment.getCatalogsCount() == 0;
     for (Catalog catalog :
@@ -106,8 +111,8 @@ final class SavedCatalog {
     for (Keyspace later : other().getKeyspacesList()) {
       Keyspace earlier = keyspaces.get(later.getName());
       if (earlier == null
-          ? later.hasAvailable() || written.contains(later.getId())
-          : earlier.getId() != later.getId() && written.contains(later.getId())) {
+          ? later.hasAvailable() || writtenAtMs.containsKey(later.getId())
+          : earlier.getId() != later.getId() && writtenAtMs.containsKey(later.getId())) {
         keyspaces.put(later.getName(), later);
       }
     }
@@ -149,8 +154,24 @@ final class SavedCatalog {
     before.getKeyspacesList().stream()
         .filter(keyspace -> selection.has(keyspace) && !later.contains(settings(keyspace)))
         .forEach(keyspace -> changed.add("keyspace " + keyspace.getName()));
+    Set<Integer> listed = new HashSet<>();
+    before.getKeyspacesList().forEach(keyspace -> listed.add(keyspace.getId()));
+    for (Keyspace keyspace : other().getKeyspacesList()) {
+      if (listed.add(keyspace.getId())
+          && selection.has(keyspace)
+          && !writtenAtMs.containsKey(keyspace.getId())) {
+        changed.add("keyspace " + keyspace.getName());
+      }
+    }
     List<String> doubts = new ArrayList<>();
     if (selection.isWhole()) {
+      if (before.getUntilMs() < atMs
+          && after != null
+          && writtenAtMs.entrySet().stream()
+              .anyMatch(
+                  put -> put.getValue() > before.getUntilMs() && !listed.contains(put.getKey()))) {
+        changed.add("a keyspace that was created and dropped again");
+      }
       changed.addAll(
           differing(catalog -> catalog.getRolesList().stream(), role -> "role " + role.getName()));
       changed.addAll(
@@ -169,7 +190,7 @@ final class SavedCatalog {
     }
     if (!changed.isEmpty()) {
       doubts.add(
-          "these were changed between %s and %s, and the log does not say when: %s. Keyspaces are as at the first time, and users have only the access that they had at both. For an exact result, choose one of these times with --to"
+          "these were changed between %s and %s, and the log does not say when: %s. Keyspaces may be as at either time, and users have only the access that they had at both. For an exact result, choose one of these times with --to"
               .formatted(
                   Instant.ofEpochMilli(before.getUntilMs()),
                   Instant.ofEpochMilli(other().getFromMs()),

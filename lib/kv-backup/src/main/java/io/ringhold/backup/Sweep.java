@@ -44,7 +44,7 @@ final class Sweep {
 
   private final List<String> candidates = new ArrayList<>();
 
-  /// Whether a running backup may build on tables that this sweep cannot know.
+  /// Whether a backup may need tables that this sweep cannot know.
   private boolean sparesTables;
 
   Sweep(Repository repository, Consumer<String> warnings) {
@@ -126,11 +126,20 @@ final class Sweep {
     if (manifest.isPresent()) {
       ObjectNames.of(manifest.get()).keySet().forEach(needed::add);
       takenAtMs.put(name, manifest.get().getTakenAtMs());
-    } else if (isRunning && !sparesTables && repository.bucket.get(name).isPresent()) {
+    } else if (!sparesTables && mayStillCount(name, isRunning)) {
       sparesTables = true;
       warnings.accept(
-          "no table is deleted, because %s is damaged, and its backup may still run. It expires within two days"
+          "no table is deleted while %s cannot be read, because its backup may need it. That object goes when it is old enough"
               .formatted(name));
+    }
+  }
+
+  /// Whether a manifest that was not read belongs to a running backup, or may be readable later.
+  private boolean mayStillCount(String name, boolean isRunning) throws IOException {
+    try {
+      return repository.bucket.get(name).isPresent() && isRunning;
+    } catch (Bucket.Unreadable _) {
+      return true;
     }
   }
 

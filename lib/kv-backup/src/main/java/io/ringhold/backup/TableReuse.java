@@ -2,7 +2,14 @@ package io.ringhold.backup;
 
 import io.ringhold.api.admin.v1.ShardCheckpoint;
 import io.ringhold.api.backup.v1.Manifest;
+import io.ringhold.storage.io.CorruptFileException;
+import io.ringhold.storage.io.DiskFileSystem;
+import io.ringhold.storage.io.ReadFile;
+import io.ringhold.storage.sstable.TableVerifier;
 import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -13,6 +20,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 
@@ -22,6 +30,8 @@ import java.util.stream.Collectors;
 /// has only the right size, as after a copy of the repository, it is read back first. Otherwise it
 /// is uploaded again under the same name, which also repairs the older backups.
 final class TableReuse {
+  private static final int PIECE_BYTES = 128 << 10;
+
   private final Repository repository;
   private final Manifest previous;
   private final Set<String> unusable;
@@ -111,14 +121,32 @@ final class TableReuse {
     if (!(stored.get(name) instanceof Bucket.Stored object)
         || object.bytes() != bytes + Encryption.OVERHEAD
         || unusable.contains(name)
-        || !(isUnchanged(object) || repository.isWhole(name))) {
-      if (previousStamps.containsKey(name) || unusable.contains(name)) {
+        || !(isUnchanged(object) || isSoundTable(name))) {
+      if (names.get(ObjectNames.tableId(name)) instanceof String known && known.equals(name)) {
         repository.warnOfDamage(name, "It is uploaded again");
       }
       return false;
     }
     reusedStamps.put(name, object.stamp());
     return true;
+  }
+
+  /// Checks the table's own checksums too, because nodes of 0.3.0 have sent damaged tables.
+  private boolean isSoundTable(String name) throws IOException {
+    try (var scratch = new ScratchDirectory(Path.of(System.getProperty("java.io.tmpdir")))) {
+      Path file = scratch.path.resolve("table");
+      repository.download(name, file);
+      try (ReadFile table = new DiskFileSystem().open(file);
+          InputStream in = Files.newInputStream(file)) {
+        var verifier = TableVerifier.of(file, table, UUID.fromString(ObjectNames.tableId(name)));
+        for (byte[] piece; (piece = in.readNBytes(PIECE_BYTES)).length > 0; ) {
+          verifier.update(piece);
+        }
+      }
+      return true;
+    } catch (DamageException | CorruptFileException _) {
+      return false;
+    }
   }
 
   private boolean isUnchanged(Bucket.Stored object) {

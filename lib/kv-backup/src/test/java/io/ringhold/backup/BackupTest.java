@@ -105,6 +105,18 @@ class BackupTest extends WithFakeCluster {
   }
 
   @Test
+  void aTableThatAnOlderReleaseHasUploadedWithDamageIsNotReused() throws Exception {
+    String manifest = Repository.BACKUPS + backUp();
+    repository.write(
+        manifest, repository.previous().toBuilder().clearStamps().build().toByteArray());
+    String table = bucket.list("tables/").getFirst();
+    byte[] content = repository.read(table);
+    content[3] ^= 1;
+    repository.write(table, content);
+    assertThat(restored(of(backUp()))).containsOnlyKeys("a");
+  }
+
+  @Test
   void anObjectThatChangesDuringTheBackupIsUploadedAgain() throws Exception {
     backUp();
     String table = bucket.list("tables/").getFirst();

@@ -91,9 +91,8 @@ class CheckpointUploaderTest {
               Context.ROOT.withCancellation()));
     }
     var repository = new Repository(bucket, "k".repeat(32));
-    var manifest = Manifest.newBuilder().setId("20260101-000000-0000");
+    var manifest = Manifest.newBuilder().setId("20260101-00000%d-0000".formatted(servers.size()));
     shards.forEach(shard -> manifest.addCheckpoints(shard.checkpoint()));
-    bucket.objects.put(Repository.RUNNING + manifest.getId(), new byte[0]);
     var reuse = new TableReuse(repository);
     reuse.chooseNames(manifest);
     var throttle = new BackupThrottle(new BackupRate.Fixed(0), () -> BackupThrottle.Served.NONE);
@@ -101,6 +100,9 @@ class CheckpointUploaderTest {
       new CheckpointUploader(repository, reuse, throttle, _ -> {})
           .run(nodes, shards, manifest, _ -> {});
     }
+    manifest.addAllStamps(reuse.stamps(manifest.build(), Map.of()));
+    bucket.acceptAll();
+    repository.write(Repository.BACKUPS + manifest.getId(), manifest.build().toByteArray());
     return manifest.build();
   }
 

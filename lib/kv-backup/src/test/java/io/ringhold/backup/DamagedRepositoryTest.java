@@ -52,6 +52,7 @@ class DamagedRepositoryTest extends WithFakeCluster {
     OVERWRITTEN,
     /// The store shows no sign of it.
     DECAYED,
+    UNREADABLE,
     CUT,
     REMOVED
   }
@@ -150,6 +151,7 @@ class DamagedRepositoryTest extends WithFakeCluster {
   private boolean isRestorable(String id) {
     var copy = new MemoryBucket();
     copy.objects.putAll(bucket.objects);
+    copy.unreadable.addAll(bucket.unreadable);
     try (var replay = Replay.of(new Repository(copy, key, this::now), of(id), directory, _ -> {})) {
       return data(replay).equals(states.floorEntry(replay.atMs).getValue());
     } catch (IOException | InterruptedException | BackupException _) {
@@ -214,6 +216,10 @@ class DamagedRepositoryTest extends WithFakeCluster {
         }
         hasUnseenDecay = name.startsWith("tables/");
       }
+      case UNREADABLE -> {
+        bucket.unreadable.add(name);
+        hasUnseenDecay = name.startsWith("tables/");
+      }
       case CUT -> bucket.objects.put(name, Arrays.copyOf(content, at));
       case REMOVED -> bucket.objects.remove(name);
     }
@@ -235,10 +241,10 @@ class DamagedRepositoryTest extends WithFakeCluster {
     return KINDS.stream()
         .flatMap(kind ->
             Boolean.getBoolean("ringhold.soak")
-                ? IntStream.range(0, 40)
-                    .mapToObj(i -> Arguments.of(kind, Damage.values()[i % 4], random.nextLong()))
+                ? IntStream.range(0, 50)
+                    .mapToObj(i -> Arguments.of(kind, Damage.values()[i % 5], random.nextLong()))
                 : Stream.of(
-                    Arguments.of(kind, Damage.values()[random.nextInt(4)], random.nextLong())));
+                    Arguments.of(kind, Damage.values()[random.nextInt(5)], random.nextLong())));
   }
 
   @ParameterizedTest

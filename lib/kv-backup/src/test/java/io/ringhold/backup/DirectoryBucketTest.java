@@ -8,6 +8,7 @@ import io.ringhold.storage.io.NoSpaceException;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -148,6 +149,16 @@ class DirectoryBucketTest extends WithFakeCluster {
     assertThatThrownBy(() -> Retention.delete(repository, List.of(id), false, warnings::add))
         .hasMessageContaining("not all that is old was deleted");
     assertThat(files.list(Repository.TABLES)).isNotEmpty().isEqualTo(tables);
+  }
+
+  /// Reading a directory fails after it was opened, as reading a bad sector does.
+  @Test
+  void aFileWhoseReadFailsCountsAsDamaged() throws IOException {
+    Files.createDirectory(root.resolve("a"));
+    assertThatThrownBy(() -> repository.read("a")).isInstanceOf(DamageException.class);
+    files.put("b", new byte[99]);
+    assertThatThrownBy(() -> repository.download("b", root.resolve("no/scratch")))
+        .isInstanceOf(NoSuchFileException.class);
   }
 
   @Test

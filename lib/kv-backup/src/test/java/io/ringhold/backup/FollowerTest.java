@@ -35,7 +35,7 @@ class FollowerTest extends WithFakeCluster {
 
   /// Uploads, lets the follower make a backup, and uploads again. Returns the problem that is left.
   private String turn() throws Exception {
-    nowMs.addAndGet(5_000);
+    nowMs.addAndGet(15_000);
     follower.upload();
     follower.ensureBackup(_ -> {});
     return follower.upload().problem();
@@ -62,7 +62,7 @@ class FollowerTest extends WithFakeCluster {
     cluster.forgetHistory();
     long gapAtMs = nowMs.get();
     bucket.refuse("PUT tables/");
-    assertThat(turn()).contains("gap", "the new backup has failed", "refused");
+    assertThat(turn()).contains("gap", "has failed", "refused");
     restart();
     assertThat(turn()).contains("gap");
     assertThat(cluster.archivedAtMs).isBetween(1L, gapAtMs);
@@ -86,6 +86,25 @@ class FollowerTest extends WithFakeCluster {
     nowMs.addAndGet(60_000);
     assertThat(turn()).isNull();
     assertThat(restored(Replay.Moment.LATEST)).containsOnlyKeys("a", "b");
+  }
+
+  @Test
+  void aRepositoryThatCannotBeCheckedIsNotCalledRestorable() throws Exception {
+    assertThat(turn()).isNull();
+    bucket.refuse("LIST backups/");
+    assertThat(turn()).contains("refused");
+    bucket.acceptAll();
+    assertThat(turn()).isNull();
+  }
+
+  @Test
+  void aBackupFromBeforeTheUpgradeIsReplacedOnceTheLogHasAvailableKeyspaces() throws Exception {
+    cluster.create(FakeCluster.available("carts"));
+    assertThat(turn()).contains("older release");
+    turn();
+    assertThat(backups()).hasSize(1);
+    var upgraded = new LogShipper.Shipped(now(), 0, false, 1, null);
+    assertThat(LogBase.of(repository).problem(upgraded)).contains("before the upgrade");
   }
 
   @Test

@@ -68,7 +68,9 @@ class KeyChangeTest extends WithFakeCluster {
   void processesWithTheOldKeyStopAndDeleteNothing() throws Exception {
     Repository old = repository;
     try (var shipper = shipper()) {
-      open(OLD).changeKey(NEW);
+      bucket.refuse("PUT cluster");
+      assertThatThrownBy(() -> open(OLD).changeKey(NEW)).hasMessageContaining("Keep both keys");
+      bucket.acceptAll();
       assertThatThrownBy(shipper::ship).hasMessageContaining("has just been changed");
     }
     repository = open(NEW);

@@ -6,6 +6,8 @@ import java.io.IOException;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -25,6 +27,9 @@ final class MemoryBucket implements Bucket {
 
   /// If above 0, lists give each table this size.
   volatile long tableBytes;
+
+  /// Objects on a bad sector, until they are written again.
+  final Set<String> unreadable = ConcurrentHashMap.newKeySet();
 
   volatile Hook hook = _ -> {};
 
@@ -77,6 +82,7 @@ final class MemoryBucket implements Bucket {
   public void put(String name, byte[] content) throws IOException {
     before("PUT " + name);
     objects.put(name, content);
+    unreadable.remove(name);
   }
 
   @Override
@@ -95,6 +101,9 @@ final class MemoryBucket implements Bucket {
   @Override
   public <T> Optional<T> get(String name, Reader<T> reader) throws IOException {
     before("GET " + name);
+    if (unreadable.contains(name) && objects.containsKey(name)) {
+      throw new Unreadable(name, new IOException("Input/output error"));
+    }
     return objects.get(name) instanceof byte[] content
         ? Optional.of(reader.read(new ByteArrayInputStream(content)))
         : Optional.empty();

@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CyclicBarrier;
 import java.util.concurrent.atomic.AtomicLong;
@@ -110,6 +111,29 @@ class RetentionTest {
     nowMs.addAndGet(Duration.ofDays(1).toMillis());
     assertThat(keep(1)).containsExactly(id(10));
     assertThat(bucket.list("pruning/")).isEmpty();
+  }
+
+  @Test
+  void theMismatchOfALaterBackupDoesNotCostTheVerifiedOne() throws Exception {
+    backup(Repository.BACKUPS, 10, "shared");
+    backup(Repository.BACKUPS, 20, "shared", "wrong");
+    backup(Repository.BACKUPS, 30, "new");
+    repository.mark(Findings.VERIFIED + id(10));
+    new Findings(repository)
+        .record(
+            new DamageException("", Map.of("tables/" + id("shared"), Findings.Kind.MISMATCHED)));
+    assertThat(keep(1)).containsExactly(id(20));
+  }
+
+  @Test
+  void aVerifiedBackupWhoseManifestCannotBeReadForNowKeepsItsTables() throws Exception {
+    backup(Repository.BACKUPS, 10, "old");
+    backup(Repository.BACKUPS, 20);
+    repository.mark(Findings.VERIFIED + id(10));
+    bucket.unreadable.add(Repository.BACKUPS + id(10));
+    assertThat(keep(1)).isEmpty();
+    bucket.unreadable.clear();
+    assertThat(Inventory.of(repository).backups()).hasSize(2).allMatch(Inventory.Entry::isSound);
   }
 
   @Test

@@ -2,6 +2,7 @@ package io.ringhold.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
 import io.ringhold.api.admin.v1.AccessResponse;
 import io.ringhold.api.admin.v1.Catalog;
 import io.ringhold.api.admin.v1.User;
@@ -80,6 +81,27 @@ class SavedCatalogTest {
         .singleElement()
         .asString()
         .contains("keyspace gone");
+  }
+
+  @Test
+  void keyspacesThatAppearAtAnUnknownTimeAreNamed() {
+    var saved = new SavedCatalog(BACKUP, 150);
+    var segment =
+        Segment.newBuilder()
+            .addCatalogs(
+                period(200, 200, user("leaver", "admin"))
+                    .addKeyspaces(FakeCluster.named("empty").setId(8)));
+    segment
+        .addPagesBuilder()
+        .addChangesBuilder()
+        .setKey(ByteString.copyFrom(new byte[] {0, 0, 0, 7}))
+        .setValue(ByteString.EMPTY)
+        .setWrittenAtMs(120);
+    saved.take(segment.build());
+    assertThat(saved.doubts(Restore.Selection.ALL))
+        .singleElement()
+        .asString()
+        .contains("keyspace empty", "created and dropped");
   }
 
   @Test
