@@ -72,7 +72,7 @@ final class BackupCreateCommand extends ClientCommand {
               console, backup.takenAt(), backup.unfinishedRestores());
       if (!backup.leftOut().isEmpty()) {
         console.say(
-            "kv: the backup is incomplete. Only these keyspaces (mode AVAILABLE) are missing: %s. They could not be read, or were created after the backup began. No old backup was deleted. Check kv health, and back up again"
+            "kv: the backup is incomplete. Only these keyspaces (mode AVAILABLE) are missing or incomplete: %s. They could not be read, or were created after the backup began. No old backup was deleted. Check kv health, and back up again"
                 .formatted(String.join(", ", backup.leftOut())));
         return BackupExitCodes.of(console).incomplete();
       }

@@ -76,7 +76,7 @@ final class BackupListCommand implements Callable<Integer> {
       }
       if (!backup.leftOut().isEmpty()) {
         notes.add(
-            "Backup %s lacks the AVAILABLE keyspaces %s."
+            "Backup %s lacks all or part of the AVAILABLE keyspaces %s."
                 .formatted(backup.id(), String.join(", ", backup.leftOut())));
       }
       if (!backup.unfinishedRestores().isEmpty()) {

@@ -86,6 +86,10 @@ public final class KvBackupScheduleReconciler implements Reconciler<KvBackupSche
     }
     if (wantsShipper && !isAvailable(shipper)) {
       problems.add(new Unfinished(new WorkloadPods(client, shipper).whyNothingIsRestorable()));
+    } else if (wantsShipper && status.lastBackup != null && !isRolledOut(shipper)) {
+      // The old pod may still be ready for another cluster than the one that the spec now names.
+      problems.add(
+          new Unfinished("the pod of the log is being replaced, and the new one is not ready"));
     }
     applyCreate(schedule, objects, wantsShipper ? shipper : null, status, problems);
     applyVerify(schedule, objects, status, problems);

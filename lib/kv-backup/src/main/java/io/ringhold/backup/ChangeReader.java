@@ -83,12 +83,7 @@ final class ChangeReader {
 
   /// Whether the repository has the log of this cluster.
   static boolean hasLogOf(AdminRpcClient nodes, Repository repository) throws IOException {
-    try {
-      repository.claimFor(nodes.clusterId()); // it has a backup, and so it has its owner
-      return true;
-    } catch (BackupException _) {
-      return false;
-    }
+    return repository.owner().filter(nodes.clusterId()::equals).isPresent();
   }
 
   /// Returns the time before which all changes have been read.

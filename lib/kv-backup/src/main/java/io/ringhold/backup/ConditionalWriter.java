@@ -258,7 +258,9 @@ final class ConditionalWriter {
     try {
       versions = client.batch(keyspace, operations, Scope.PER_SHARD).versions();
     } catch (KvException e) {
-      if (KeyspaceWriter.isFailedCondition(e)) {
+      // A batch that a split has divided may be applied in part, and then nobody knows its
+      // versions.
+      if (e.reason().equals("CONDITION_FAILED")) {
         return false;
       }
       throw e;

@@ -135,7 +135,7 @@ final class KeyspaceWriter implements AutoCloseable {
     }
   }
 
-  static boolean isFailedCondition(KvException e) {
+  private static boolean isFailedCondition(KvException e) {
     return e.metadata().getOrDefault("part_reason", e.reason()).equals("CONDITION_FAILED");
   }
 

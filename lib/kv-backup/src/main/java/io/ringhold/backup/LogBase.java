@@ -94,7 +94,7 @@ record LogBase(
     }
     return backup.leftOut().isEmpty()
         ? null
-        : "backup %s lacks the AVAILABLE keyspaces %s"
+        : "backup %s lacks all or part of the AVAILABLE keyspaces %s"
             .formatted(backup.id(), String.join(", ", backup.leftOut()));
   }
 }

@@ -140,7 +140,7 @@ public final class Repository implements AutoCloseable {
     }
   }
 
-  private Optional<String> owner() throws IOException {
+  Optional<String> owner() throws IOException {
     Optional<String> claim = readIfWhole(CLUSTER).map(id -> new String(id, UTF_8));
     return claim.isPresent()
         ? claim

@@ -61,15 +61,23 @@ final class ScanPartChain {
     if (part.getPreviousUntilMs() == 0) {
       previous = START;
       hasAllKeys = true;
-    } else if (part.getPreviousUntilMs() <= backupCompleteAtMs) {
-      previous = backup;
     } else {
+      // The id comes first, because the times are from clocks that may differ by seconds.
       previous = byId.get(part.getPreviousId());
+      if (previous == null && part.getPreviousUntilMs() <= backupCompleteAtMs) {
+        previous = backup;
+      }
     }
     Link link = link(part, previous == null ? START : previous);
     if (previous != null) {
       if (part.getId() != 0) {
         byId.put(part.getId(), link);
+      }
+      // After clocks were set back, the chain goes on with lower times.
+      if (previous.number() == best.number()
+          && part.getCompleteAtMs() >= backupCompleteAtMs
+          && !SavedAvailable.isWithinDelay(part.getCompleteAtMs(), completeAtMs)) {
+        completeAtMs = part.getCompleteAtMs();
       }
       offer(link, part.getCompleteAtMs());
     }

@@ -156,6 +156,33 @@ class AvailableLogTest extends WithAvailableLog {
   }
 
   @Test
+  void aNodeWhoseClockIsALittleBehindLosesNoWrite() throws Exception {
+    Manifest backup = copy();
+    var follower = followerAfter(backup);
+    nowMs.addAndGet(-3_000);
+    node.write("a", "1");
+    AvailableLog.Read early = follower.read(node.cluster());
+    nowMs.addAndGet(10_000);
+    store(follower, early);
+    node.write("b", "2");
+    follow(follower);
+    assertComplete(restore(backup), Map.of("a", "1", "b", "2"));
+  }
+
+  @Test
+  void theWritesAfterClocksWereSetBackAreRestored() throws Exception {
+    Manifest backup = copy();
+    var follower = followerAfter(backup);
+    nowMs.addAndGet(3_600_000);
+    node.write("a", "1");
+    follow(follower);
+    nowMs.addAndGet(-3_500_000);
+    node.write("b", "2");
+    follow(follower);
+    assertThat(restore(backup, Long.MAX_VALUE).keys()).containsOnlyKeys("a", "b");
+  }
+
+  @Test
   void aNewKeyspaceNeedsNoBackup() throws Exception {
     node.hasCarts = false;
     Manifest backup = copy();

@@ -152,9 +152,9 @@ class ReplayTest extends WithFakeCluster {
       assertThat(replay.keyspaces).containsOnlyKeys("default", "early", "unsaved");
       assertThat(replay.leftOut()).containsExactly("unsaved");
       assertThat(replay.lacks())
-          .singleElement()
-          .asString()
-          .contains("AVAILABLE keyspaces: unsaved");
+          .hasSize(2)
+          .anyMatch(lack -> lack.contains("keyspace late"))
+          .anyMatch(lack -> lack.contains("AVAILABLE keyspaces: unsaved"));
     }
   }
 
