@@ -31,7 +31,7 @@ final class BackupCreateCommand extends ClientCommand {
       names = "--keep",
       paramLabel = "N",
       description =
-          "Afterwards delete all but the newest N backups and the last verified one, and the log before the N.")
+          "Afterwards delete all but the newest N backups and the last verified one. The log from before those N is deleted too.")
   private @Nullable Integer keep;
 
   @Option(
@@ -72,7 +72,7 @@ final class BackupCreateCommand extends ClientCommand {
               console, backup.takenAt(), backup.unfinishedRestores());
       if (!backup.leftOut().isEmpty()) {
         console.say(
-            "kv: the backup is incomplete. Only these keyspaces (mode AVAILABLE) are missing or incomplete: %s. They could not be read, or were created after the backup began. No old backup was deleted. Check kv health, and back up again"
+            "kv: the backup is incomplete. Only these keyspaces (mode AVAILABLE) are missing or incomplete: %s. They could not be read, changed faster than they were copied, or were created after the backup began. No old backup was deleted. Check kv health, and back up again"
                 .formatted(String.join(", ", backup.leftOut())));
         return BackupExitCodes.of(console).incomplete();
       }

@@ -29,8 +29,7 @@ import picocli.CommandLine.Option;
 @Command(
     name = "follow",
     header = "Copies all changes to the repository, until Ctrl-C.",
-    description =
-        "It makes a backup whenever the changes continue none: at first, and after a gap.")
+    description = "It also makes a backup if there is none yet, and after a gap in the log.")
 final class BackupFollowCommand extends ClientCommand {
   @Option(
       names = "--every",

@@ -20,7 +20,7 @@ import picocli.CommandLine.Mixin;
 
 @Command(
     name = "list",
-    header = "Lists the backups and what is known against them, and says where the log ends.")
+    header = "Lists the backups with their states, and says where the log ends.")
 final class BackupListCommand implements Callable<Integer> {
   private final Console console;
 

@@ -79,7 +79,7 @@ record WorkloadPods(KubernetesClient client, HasMetadata workload) {
           .map(Event::getMessage)
           .map(message -> message.split(PROBE_PREFIX, 2)[1]);
     } catch (KubernetesClientException e) {
-      // With rights of the user's own making, the condition is still right without the reason.
+      // A custom role may forbid listing events. The condition then only lacks the reason.
       if (e.getCode() == HttpURLConnection.HTTP_FORBIDDEN) {
         return Optional.empty();
       }

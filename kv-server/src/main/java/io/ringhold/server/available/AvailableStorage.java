@@ -61,7 +61,7 @@ final class AvailableStorage implements AutoCloseable {
   /// The writes that have not been passed to the store yet. An empty value is a delete.
   private final Map<Bytes, Bytes> pending = new HashMap<>();
 
-  /// When those of the pending values expire that do, in ms since 1970.
+  /// The expiry time of each pending value that has one, in ms since 1970.
   private final Map<Bytes, Long> expiries = new HashMap<>();
 
   private @Nullable LocalStore store;

@@ -11,12 +11,13 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Keeps the newest moment of a cluster restorable: it uploads the log, and makes a backup whenever
-/// the log continues none. One thread calls [#upload] again and again, and another [#ensureBackup].
+/// the log needs one to start from. One thread calls [#upload] again and again, and another
+/// [#ensureBackup].
 public final class Follower implements AutoCloseable {
   private static final Duration RETRY_MIN = Duration.ofSeconds(5);
   private static final Duration RETRY_MAX = Duration.ofMinutes(5);
 
-  /// The pause after a backup that lacks a keyspace. Each of them stays, so they must be few.
+  /// The pause after an incomplete backup. It is long because `follow` deletes no backups.
   private static final Duration AFTER_INCOMPLETE = Duration.ofHours(1);
 
   /// How often the repository is listed while all is well. A store charges for each request.
@@ -85,8 +86,8 @@ public final class Follower implements AutoCloseable {
         : problem;
   }
 
-  /// Makes a backup if the log continues none, and returns it. It leaves that to any other process
-  /// that is making one. After a failure it warns, and tries again in a later call.
+  /// Makes a backup if the log needs one, and returns it. It leaves that to any other process that
+  /// is making one. After a failure it warns, and tries again in a later call.
   public Optional<Repository.Summary> ensureBackup(Consumer<String> progress)
       throws InterruptedException {
     if (!(shipped instanceof LogShipper.Shipped log)) {

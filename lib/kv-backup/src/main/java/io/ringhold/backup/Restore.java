@@ -146,7 +146,8 @@ public final class Restore {
     String clusterId = catalog.nodes().cluster().getClusterId();
     boolean isProtected = marker.protect(replay.repository, clusterId, warnings);
     if (!isProtected && selection.replaces()) {
-      replay.fetchAll(); // else the keys could be deleted here, and then in the repository
+      // Otherwise pruning could delete the backup after --replace has deleted the cluster's keys.
+      replay.fetchAll();
     }
     var _ = catalog.create(Keyspace.newBuilder().setName(marker.keyspace()).build());
     try {

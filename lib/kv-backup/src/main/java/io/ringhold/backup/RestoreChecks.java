@@ -114,7 +114,7 @@ record RestoreChecks(Replay replay, Restore.Selection selection, KvClient client
   }
 
   /// Refuses to replace an AVAILABLE keyspace that has keys if the repository may lack writes from
-  /// before the restore point. Who asks for the moment of the backup itself gets what that has.
+  /// before the restore point. A restore to the backup's own moment is never refused for that.
   private void requireNoUnloggedWrites(Keyspace saved) {
     if (saved.hasAvailable()
         && !replay.available.isComplete(saved)
