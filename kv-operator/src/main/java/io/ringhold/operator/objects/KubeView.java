@@ -157,6 +157,13 @@ public record KubeView(
     /// The device has grown, and the kubelet has yet to grow the file system.
     record FileSystemPending(Instant since) implements Expansion {}
 
+    /// The kubelet has begun to grow the file system, and has no final answer from the driver.
+    record FileSystemGrowing() implements Expansion {}
+
+    /// The device has grown, but the file system fails to. The kubelet tries again at each mount,
+    /// and does not start a new pod while that fails.
+    record FileSystemFailing(String error) implements Expansion {}
+
     /// The driver has refused the size for good.
     record Infeasible(String error) implements Expansion {}
   }

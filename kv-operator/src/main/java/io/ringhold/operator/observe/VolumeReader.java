@@ -29,6 +29,10 @@ record VolumeReader(
     KvClusterSpec.Storage storage,
     List<KubeView.Pod> pods,
     List<KubeView.Machine> machines) {
+  /// The gRPC status with which a CSI driver refuses to grow a file system that is in use. The
+  /// kubelet reports it as an error too, but it prevents no mount, and a restart is its cure.
+  private static final String IN_USE = "code = FailedPrecondition";
+
   KubeView.Volume read(PersistentVolumeClaim claim) {
     int ordinal = ResourceNames.ordinal(claim.getMetadata().getName());
     Map<String, String> annotations =
@@ -94,19 +98,27 @@ record VolumeReader(
     if (requested.bytes() < VolumeSpec.of(storage).bytes() && !letsGrow(requested.storageClass())) {
       return new Expansion.Unsupported();
     }
-    String error =
-        condition(claim, "ControllerResizeError")
-            .or(() -> condition(claim, "NodeResizeError"))
-            .map(condition -> nullToEmpty(condition.getMessage()))
-            .orElse("");
     String state = claim.getStatus().getAllocatedResourceStatuses().getOrDefault("storage", "");
+    // Kubernetes keeps the conditions of earlier steps, so the kubelet's error is read first.
+    Optional<String> nodeError = message(claim, "NodeResizeError");
+    if (nodeError.filter(message -> !message.contains(IN_USE)).isPresent()) {
+      return new Expansion.FileSystemFailing(nodeError.get());
+    }
+    String error = message(claim, "ControllerResizeError").or(() -> nodeError).orElse("");
     if (state.endsWith("Infeasible")) {
       return new Expansion.Infeasible(error.isEmpty() ? state : error);
+    }
+    if (state.equals("NodeResizeInProgress") && nodeError.isEmpty()) {
+      return new Expansion.FileSystemGrowing();
     }
     return condition(claim, "FileSystemResizePending")
         .map(PersistentVolumeClaimCondition::getLastTransitionTime)
         .<Expansion>map(since -> new Expansion.FileSystemPending(Instant.parse(since)))
         .orElseGet(() -> new Expansion.Possible(error));
+  }
+
+  private static Optional<String> message(PersistentVolumeClaim claim, String type) {
+    return condition(claim, type).map(condition -> nullToEmpty(condition.getMessage()));
   }
 
   private static Optional<PersistentVolumeClaimCondition> condition(

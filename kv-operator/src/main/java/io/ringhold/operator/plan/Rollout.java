@@ -67,16 +67,20 @@ final class Rollout {
     KubeView.Pod pod =
         old.stream()
             .min(
-                Comparator.<KubeView.Pod>comparingInt(p -> p.name().equals(kv.metaLeader()) ? 1 : 0)
+                Comparator.comparing(
+                        (KubeView.Pod p) -> VolumeExpansion.restartObstacle(seen, p).isPresent())
+                    .thenComparingInt(p -> p.name().equals(kv.metaLeader()) ? 1 : 0)
                     .thenComparingInt(p -> leaders(kv, p))
                     .thenComparingInt(p -> -p.ordinal()))
             .orElseThrow();
-    return Plan.act(
-        new Action.EvictPod(pod.name(), pod.uid()),
-        Operation.Type.Rollout,
-        pod.name(),
-        "Restart",
-        "%s; restarts %s".formatted(progress, pod.name()));
+    return VolumeExpansion.restartObstacle(seen, pod)
+        .orElseGet(() ->
+            Plan.act(
+                new Action.EvictPod(pod.name(), pod.uid()),
+                Operation.Type.Rollout,
+                pod.name(),
+                "Restart",
+                "%s; restarts %s".formatted(progress, pod.name())));
   }
 
   /// Whether the pod's member is copying shards, so being unready is no reason to restart it early.

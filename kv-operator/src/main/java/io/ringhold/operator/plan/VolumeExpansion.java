@@ -9,6 +9,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// Plans the expansion of volumes to `spec.storage.size`, one at a time. No other operation waits
 /// for it, because a storage class may be slow or unable to expand.
@@ -20,17 +21,32 @@ final class VolumeExpansion {
 
   static Optional<Plan> next(ObservedState seen) {
     List<KubeView.Volume> small = small(seen);
-    // Once a device has grown, the driver has accepted the size, and the next one can follow.
     boolean isDriverBusy =
-        small.stream()
-            .anyMatch(volume ->
-                isRequested(seen, volume)
-                    && !(volume.expansion() instanceof Expansion.FileSystemPending));
+        small.stream().anyMatch(volume -> isRequested(seen, volume) && !letsNextFollow(volume));
     return small.stream()
         .filter(volume -> !isDriverBusy && !isRequested(seen, volume))
         .filter(volume -> !(volume.expansion() instanceof Expansion.Unsupported))
-        .findFirst()
+        // A corrected size is tried first on the volume that has failed.
+        .min(Comparator.comparing(volume -> !hasFailed(volume)))
         .map(volume -> grow(seen, volume));
+  }
+
+  /// Once a device has grown, the driver has accepted the size, and the next one can follow.
+  private static boolean letsNextFollow(KubeView.Volume volume) {
+    return volume.expansion() instanceof Expansion.FileSystemPending
+        || volume.expansion() instanceof Expansion.FileSystemGrowing;
+  }
+
+  /// Reports why this pod must not be restarted, if a new pod could not mount its volume.
+  static Optional<Plan> restartObstacle(ObservedState seen, KubeView.Pod pod) {
+    return seen.kube()
+        .volume(pod.ordinal())
+        .filter(VolumeExpansion::preventsMount)
+        .map(volume -> report(seen, volume));
+  }
+
+  private static boolean preventsMount(KubeView.Volume volume) {
+    return volume.expansion() instanceof Expansion.FileSystemFailing;
   }
 
   /// Whether the file system of this pod's volume has waited so long to grow that its driver must
@@ -44,9 +60,13 @@ final class VolumeExpansion {
 
   /// Reports volumes that are still growing or cannot grow, once no other step has work.
   static Optional<Plan> unfinished(ObservedState seen) {
-    return small(seen).stream()
-        .filter(volume ->
-            isRequested(seen, volume) || volume.expansion() instanceof Expansion.Unsupported)
+    Stream<KubeView.Volume> waiting =
+        small(seen).stream()
+            .filter(volume ->
+                isRequested(seen, volume) || volume.expansion() instanceof Expansion.Unsupported);
+    // The kubelet goes on failing to grow a file system even if the spec has the old size again.
+    return Stream.concat(
+            seen.kube().volumes().stream().filter(VolumeExpansion::preventsMount), waiting)
         .map(volume -> report(seen, volume))
         .min(Comparator.comparing(plan -> plan.operation().type() != Operation.Type.Blocked));
   }
@@ -59,8 +79,15 @@ final class VolumeExpansion {
               seen,
               volume,
               error.isEmpty() ? "" : "; its driver is retrying after the error: " + error);
-      case Expansion.FileSystemPending _ ->
+      case Expansion.FileSystemPending _, Expansion.FileSystemGrowing _ ->
           await(seen, volume, "; only its file system has yet to grow");
+      case Expansion.FileSystemFailing(var error) ->
+          Plan.idle(
+              Operation.Type.Blocked,
+              volume.name(),
+              "ExpansionFailed",
+              "%s keeps its data, but its file system fails to grow (%s), so %s could not start again and is not restarted: remove the cause, or replace the disk (spec.replaceDisks)"
+                  .formatted(volume.name(), error, seen.member(volume.ordinal())));
       case Expansion.Unsupported _ ->
           blocked(
               volume,
@@ -111,12 +138,21 @@ final class VolumeExpansion {
         .toList();
   }
 
-  /// Whether the claim asks for enough. After a refusal it must ask for exactly the spec's size,
+  /// Whether the claim asks for enough. After an error it must ask for exactly the spec's size,
   /// because the driver may accept less than before.
   private static boolean isRequested(ObservedState seen, KubeView.Volume volume) {
-    return volume.expansion() instanceof Expansion.Infeasible
+    return hasFailed(volume)
         ? volume.requested().bytes() == seen.storage().bytes()
         : volume.requested().bytes() >= seen.storage().bytes();
+  }
+
+  private static boolean hasFailed(KubeView.Volume volume) {
+    return switch (volume.expansion()) {
+      case Expansion.Possible(var error) -> !error.isEmpty();
+      case Expansion.Infeasible _, Expansion.FileSystemFailing _ -> true;
+      case Expansion.Unsupported _, Expansion.FileSystemPending _, Expansion.FileSystemGrowing _ ->
+          false;
+    };
   }
 
   private static Plan grow(ObservedState seen, KubeView.Volume volume) {

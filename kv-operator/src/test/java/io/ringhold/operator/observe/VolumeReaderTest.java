@@ -26,6 +26,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// Claims, volumes and machines, as Kubernetes and its storage drivers write them.
 final class VolumeReaderTest {
+  private static final String OLD_ERROR =
+      "{type: ControllerResizeError, status: 'True', message: quota}";
+  private static final String NODE_ERROR = "{type: NodeResizeError, status: 'True', message: '%s'}";
+
   private final ApiServer kubernetes = new ApiServer();
   private final KvClusterSpec.Storage storage = new KvClusterSpec.Storage();
 
@@ -145,6 +149,26 @@ final class VolumeReaderTest {
         .isEqualTo(new Expansion.Infeasible("quota"));
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"NodeResizePending", "NodeResizeInProgress", "NodeResizeInfeasible"})
+  void theKubeletsErrorCountsAlthoughOlderConditionsStay(String state) {
+    assertThat(onNode(state, OLD_ERROR, NODE_ERROR.formatted("resize2fs failed")))
+        .isEqualTo(new Expansion.FileSystemFailing("resize2fs failed"));
+  }
+
+  @Test
+  void anAttemptOfTheKubeletWithoutAnAnswerDoesNotAskForARestart() {
+    assertThat(onNode("NodeResizeInProgress")).isEqualTo(new Expansion.FileSystemGrowing());
+  }
+
+  @Test
+  void errorsThatDoNotPreventAMountLeaveTheFileSystemPending() {
+    Expansion pending = new Expansion.FileSystemPending(Instant.EPOCH);
+    assertThat(onNode("NodeResizePending", OLD_ERROR)).isEqualTo(pending);
+    String inUse = NODE_ERROR.formatted("rpc error: code = FailedPrecondition desc = in use");
+    assertThat(onNode("NodeResizeInProgress", inUse)).isEqualTo(pending);
+  }
+
   @Test
   void onlyAClassThatExistsAndAllowsItLetsAVolumeGrow() throws IOException {
     storage.size = new Quantity("20Gi");
@@ -176,6 +200,13 @@ final class VolumeReaderTest {
     }
     claim.getMetadata().setAnnotations(Map.of("ringhold.io/storage", "large"));
     assertThat(reader().read(claim).noted()).isNull();
+  }
+
+  /// Reads a claim whose device has grown.
+  private Expansion onNode(String state, String... errors) {
+    return read("allocatedResourceStatuses: {storage: %s}, conditions: [{type: FileSystemResizePending, status: 'True', lastTransitionTime: '1970-01-01T00:00:00Z'}, %s]"
+            .formatted(state, String.join(", ", errors)))
+        .expansion();
   }
 
   private KubeView.Volume read(String status) {

@@ -26,6 +26,12 @@ final class StorageDriver {
   int roundsToGrow = 3;
   long largestBytes = Long.MAX_VALUE;
 
+  /// Above this size the driver fails with a final error that is not "infeasible".
+  long quotaBytes = Long.MAX_VALUE;
+
+  /// The disks whose device grows, but whose file system fails to.
+  final Set<World.Disk> failingFileSystems = new HashSet<>();
+
   /// Whether a file system grows only when a new pod mounts it.
   boolean needsRestart;
 
@@ -47,13 +53,15 @@ final class StorageDriver {
 
   void grow() {
     world.disks.forEach((ordinal, disk) -> {
-      if (disk.requestedBytes <= disk.bytes || disk.requestedBytes > largestBytes) {
+      if (disk.requestedBytes <= disk.bytes
+          || disk.requestedBytes > Math.min(largestBytes, quotaBytes)) {
         return;
       }
       if (disk.deviceGrownAt == null) {
         disk.deviceGrownAt = ++disk.roundsGrown >= roundsToGrow ? world.now : null;
       } else if (world.pods.get(ordinal) instanceof World.Running pod
           && pod.machine != null
+          && !failingFileSystems.contains(disk)
           && (!needsRestart || !pod.createdAt.isBefore(disk.deviceGrownAt))) {
         disk.bytes = disk.requestedBytes;
         disk.deviceGrownAt = null;
@@ -68,6 +76,12 @@ final class StorageDriver {
     }
     if (disk.requestedBytes > largestBytes) {
       return new Expansion.Infeasible("too large for this disk type");
+    }
+    if (disk.requestedBytes > quotaBytes) {
+      return new Expansion.Possible("quota exceeded");
+    }
+    if (disk.deviceGrownAt != null && failingFileSystems.contains(disk)) {
+      return new Expansion.FileSystemFailing("resize2fs failed");
     }
     return disk.deviceGrownAt == null
         ? new Expansion.Possible("")

@@ -3,6 +3,7 @@ package io.ringhold.operator.plan;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fabric8.kubernetes.api.model.Quantity;
+import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -59,6 +60,69 @@ final class VolumeExpansionTest {
     run.converge();
     assertThat(world.disks.values()).allMatch(disk -> disk.bytes == 2 * GIB);
     assertThat(run.taken).isEmpty();
+  }
+
+  @Test
+  void aSizeCanBeLoweredAfterAnErrorThatTheDriverRetries() {
+    world.driver.quotaBytes = 2 * GIB;
+    run.looks(20);
+    assertThat(world.cluster.getStatus().message).contains("data-orders-0", "quota exceeded");
+
+    world.cluster.getSpec().storage.size = new Quantity("2Gi");
+    run.converge();
+    assertThat(world.disks.values()).allMatch(disk -> disk.bytes == 2 * GIB);
+    assertThat(run.taken).isEmpty();
+  }
+
+  @Test
+  void aFailingFileSystemRestartsNoMemberAndLetsNoOtherVolumeGrow() {
+    world.driver.failingFileSystems.add(world.disks.get(0));
+    run.looks(80);
+    assertThat(run.taken).isEmpty();
+    assertThat(world.disks.values()).filteredOn(disk -> disk.requestedBytes > GIB).hasSize(1);
+    assertThat(run.condition("Degraded").getReason()).isEqualTo("ExpansionFailed");
+    assertThat(world.cluster.getStatus().message).contains("data-orders-0", "resize2fs");
+
+    world.driver.failingFileSystems.clear();
+    run.converge();
+    assertThat(world.disks.values()).allMatch(disk -> disk.bytes == 4 * GIB);
+  }
+
+  @Test
+  void aNewSizeIsAskedOnlyOfTheVolumeThatFails() {
+    world.driver.failingFileSystems.add(world.disks.get(1));
+    run.looks(20);
+    world.cluster.getSpec().storage.size = new Quantity("8Gi");
+    run.looks(20);
+    assertThat(world.disks.values())
+        .extracting(disk -> disk.requestedBytes)
+        .containsExactly(4 * GIB, 8 * GIB, GIB);
+  }
+
+  @Test
+  void aFailingFileSystemIsStillReportedWithTheOldSize() {
+    world.driver.failingFileSystems.add(world.disks.get(0));
+    run.looks(5);
+    world.cluster.getSpec().storage.size = new Quantity("1Gi");
+    run.looks(20);
+    assertThat(run.condition("Degraded").getReason()).isEqualTo("ExpansionFailed");
+  }
+
+  @Test
+  void aRolloutSparesAMemberWithAFailingFileSystemUntilItsDiskIsReplaced() {
+    world.driver.failingFileSystems.add(world.disks.get(0));
+    run.looks(10);
+    world.cluster.getSpec().version = "2";
+    run.looks(80);
+    assertThat(run.taken)
+        .map(action -> ((Action.EvictPod) action).name())
+        .containsExactlyInAnyOrder("orders-1", "orders-2");
+    assertThat(run.condition("Degraded").getReason()).isEqualTo("ExpansionFailed");
+
+    world.cluster.getSpec().replaceDisks = List.of(world.member("orders-0").storeId());
+    run.converge();
+    assertThat(world.disks.values()).allMatch(disk -> disk.bytes == 4 * GIB);
+    assertThat(world.violations).isEmpty();
   }
 
   @Test
