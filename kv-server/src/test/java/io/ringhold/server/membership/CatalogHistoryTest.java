@@ -10,6 +10,7 @@ import io.ringhold.server.cluster.States;
 import io.ringhold.server.membership.CatalogHistory.Period;
 import io.ringhold.server.shard.Operation;
 import io.ringhold.server.shard.QueryResult;
+import io.ringhold.server.shard.Receipt;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -30,7 +31,8 @@ class CatalogHistoryTest {
 
   private List<Period> periods(long firstChangeAtMs, long secondChangeAtMs, boolean more) {
     var rows = List.of(row(first, second, firstChangeAtMs), row(second, third, secondChangeAtMs));
-    return CatalogHistory.periods(new QueryResult.Page(null, rows, more), third, 300);
+    return CatalogHistory.periods(
+        new QueryResult.Page(new Receipt(0, 1, 1), rows, more), third, 300);
   }
 
   @Test

@@ -139,8 +139,8 @@ final class TableReuse {
       try (ReadFile table = new DiskFileSystem().open(file);
           InputStream in = Files.newInputStream(file)) {
         var verifier = TableVerifier.of(file, table, UUID.fromString(ObjectNames.tableId(name)));
-        for (byte[] piece; (piece = in.readNBytes(PIECE_BYTES)).length > 0; ) {
-          verifier.update(piece);
+        for (long left = table.size(); left > 0; left -= PIECE_BYTES) {
+          verifier.update(in.readNBytes(PIECE_BYTES));
         }
       }
       return true;

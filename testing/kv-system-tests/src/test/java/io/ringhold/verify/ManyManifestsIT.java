@@ -16,6 +16,7 @@ import java.util.concurrent.TimeUnit;
 import javax.crypto.Cipher;
 import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -36,11 +37,15 @@ class ManyManifestsIT {
   private Path repository;
   private String endpoints;
 
-  @Test
-  void eachCommandStaysWithinItsHeap() throws Exception {
+  @BeforeEach
+  void startNode() throws IOException {
     directory = clusters.directory();
     repository = directory.resolve("backups");
     endpoints = String.join(",", clusters.running(1, 1, Timeouts.FULL).endpoints());
+  }
+
+  @Test
+  void eachCommandStaysWithinItsHeap() throws Exception {
     kv("put a 1");
     kv("backup create backups");
     String newest = multiply();
