@@ -96,7 +96,7 @@ class BackupTest extends WithFakeCluster {
   @Test
   void aTableThatIsUploadedAgainRepairsTheOlderBackups() throws Exception {
     String old = backUp();
-    bucket.objects.get(bucket.list("tables/").getFirst())[20] ^= 1;
+    bucket.content(bucket.list("tables/").getFirst())[20] ^= 1;
     assertThatThrownBy(() -> verify(of(old))).hasMessageContaining("is damaged");
     assertThat(Inventory.of(repository).backups()).noneMatch(Inventory.Entry::isSound);
     backUp();
@@ -120,7 +120,7 @@ class BackupTest extends WithFakeCluster {
   void anObjectThatChangesDuringTheBackupIsUploadedAgain() throws Exception {
     backUp();
     String table = bucket.list("tables/").getFirst();
-    byte[] damaged = bucket.objects.get(table).clone();
+    byte[] damaged = bucket.content(table).clone();
     damaged[20] ^= 1;
     var lists = new AtomicInteger();
     bucket.hook =

@@ -20,7 +20,7 @@ final class BlindBucket implements Bucket {
   }
 
   void freeze(String name) {
-    frozen.objects.put(name, bucket.objects.get(name));
+    frozen.objects.put(name, bucket.content(name));
   }
 
   @Override

@@ -48,7 +48,7 @@ class DamagedRepositoryTest extends WithFakeCluster {
           "pruning/",
           "verified/");
 
-  private enum Damage {
+  enum Damage {
     OVERWRITTEN,
     /// The store shows no sign of it.
     DECAYED,
@@ -202,7 +202,7 @@ class DamagedRepositoryTest extends WithFakeCluster {
   }
 
   private void damage(String name, Damage damage) {
-    byte[] content = bucket.objects.get(name);
+    byte[] content = bucket.content(name);
     int at = random.nextInt(Math.max(1, content.length));
     switch (damage) {
       case OVERWRITTEN -> {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -34,7 +35,7 @@ class FollowerTest extends WithFakeCluster {
   }
 
   /// Uploads, lets the follower make a backup, and uploads again. Returns the problem that is left.
-  private String turn() throws Exception {
+  private @Nullable String turn() throws Exception {
     nowMs.addAndGet(15_000);
     follower.upload();
     follower.ensureBackup(_ -> {});
@@ -112,7 +113,7 @@ class FollowerTest extends WithFakeCluster {
     turn();
     put("b", "2");
     follower.upload();
-    bucket.objects.get(bucket.list("log/").getLast())[20] ^= 1;
+    bucket.content(bucket.list("log/").getLast())[20] ^= 1;
     restart();
     put("c", "3");
     follower.upload();
@@ -125,7 +126,7 @@ class FollowerTest extends WithFakeCluster {
     put("b", "2");
     follower.upload();
     String damaged = bucket.list("log/").getLast();
-    bucket.objects.get(damaged)[20] ^= 1;
+    bucket.content(damaged)[20] ^= 1;
     assertThat(turn()).isNull();
     assertThatThrownBy(() -> verify(Replay.Moment.LATEST)).hasMessageContaining(damaged);
     assertThat(turn()).isNull();

@@ -1,5 +1,7 @@
 package io.ringhold.backup;
 
+import static java.util.Objects.requireNonNull;
+
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -62,6 +64,11 @@ final class MemoryBucket implements Bucket {
             throw new IOException("killed");
           }
         };
+  }
+
+  /// Returns the stored array itself, so that a test can change it.
+  byte[] content(String name) {
+    return requireNonNull(objects.get(name));
   }
 
   void acceptAll() {
