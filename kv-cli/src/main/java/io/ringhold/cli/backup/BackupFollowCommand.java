@@ -2,7 +2,6 @@ package io.ringhold.cli.backup;
 
 import static java.util.Objects.requireNonNullElse;
 
-import com.google.common.util.concurrent.Futures;
 import io.ringhold.backup.BackupRate;
 import io.ringhold.backup.Follower;
 import io.ringhold.backup.LogShipper;
@@ -56,8 +55,10 @@ final class BackupFollowCommand extends ClientCommand {
       try {
         for (Future<?> checking = CompletableFuture.completedFuture(0); ; ) {
           boolean hasMore = upload(follower);
+          if (checking.state() == Future.State.FAILED) {
+            throw new IllegalStateException(checking.exceptionNow());
+          }
           if (checking.isDone()) {
-            var _ = Futures.getUnchecked(checking);
             checking = thread.submit(() -> ensureBackup(follower));
           }
           Thread.sleep(hasMore ? Duration.ZERO : every);
