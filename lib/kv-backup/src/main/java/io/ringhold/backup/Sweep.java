@@ -57,6 +57,9 @@ final class Sweep {
     UnfinishedBackup.deleteExpired(repository);
     List<PruneMarker> markers = PruneMarker.all(repository);
     readManifests();
+    // Only its data shows that a manifest is missing, so that stays until the backup is deleted.
+    keepingAll.addAll(
+        Inventory.lost(repository, id -> !takenAtMs.containsKey(Repository.BACKUPS + id)));
     repository.forEachObject(this::consider);
     deleteCandidates();
     deleteLog(withoutLog);

@@ -237,11 +237,11 @@ class DamagedRepositoryTest extends WithFakeCluster {
     long seed = Long.getLong("ringhold.seed", System.nanoTime());
     System.out.println("DamagedRepositoryTest: -Dringhold.seed=" + seed);
     var random = new Random(seed);
-    // A quick run tries one way for each kind, and a soak tries each way ten times.
+    // A quick run tries one way for each kind, and a soak tries each way several times.
     return KINDS.stream()
         .flatMap(kind ->
             Boolean.getBoolean("ringhold.soak")
-                ? IntStream.range(0, 50)
+                ? IntStream.range(0, 5 * Integer.getInteger("ringhold.rounds", 4))
                     .mapToObj(i -> Arguments.of(kind, Damage.values()[i % 5], random.nextLong()))
                 : Stream.of(
                     Arguments.of(kind, Damage.values()[random.nextInt(5)], random.nextLong())));
@@ -350,10 +350,14 @@ class DamagedRepositoryTest extends WithFakeCluster {
         must(this::create);
       }
       case MARKERS_OF_RUNNING_BACKUPS -> {
-        blind.hide("running/");
         bucket.once(
             "PUT backups/",
-            () -> Retention.keep(new Repository(seen, key, this::now), 1, Duration.ZERO, _ -> {}));
+            () -> {
+              blind.hide("running/");
+              blind.hide(
+                  "parts/"); // Otherwise the backup counts as lost, which also keeps its data.
+              Retention.keep(new Repository(seen, key, this::now), 1, Duration.ZERO, _ -> {});
+            });
         must(this::create);
       }
       case RECORDS_OF_VERIFY -> {

@@ -7,6 +7,7 @@ import com.google.protobuf.ByteString;
 import io.ringhold.api.backup.v1.Manifest;
 import io.ringhold.api.v1.Change;
 import java.nio.file.Files;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -99,6 +100,19 @@ class ReplayTest extends WithFakeCluster {
     }
     assertThat(restored(Replay.Moment.LATEST)).containsOnlyKeys("a", "b");
     assertThatThrownBy(() -> verify(Replay.Moment.LATEST)).hasMessageContaining("missing");
+  }
+
+  @Test
+  void aMissingNewestManifestIsNoticedAlsoAfterAPruneUntilTheNextBackup() throws Exception {
+    backUp();
+    put("a", "1");
+    String lost = backUp();
+    bucket.delete(Repository.BACKUPS + lost);
+    Retention.keep(repository, 1, Duration.ZERO, warnings::add);
+    assertThatThrownBy(() -> replay(Replay.Moment.LATEST)).hasMessageContaining(lost);
+    backUp();
+    assertThat(Retention.keep(repository, 1, Duration.ZERO, warnings::add)).contains(lost);
+    assertThat(bucket.objects.keySet()).noneMatch(name -> name.contains(lost));
   }
 
   @Test
